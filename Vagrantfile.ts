@@ -19,8 +19,8 @@ const providerTitles: Readonly<Record<VagrantProvider, string>> = {
 };
 
 /**
- * Returns a Vagrantfile (for Vagrant 2.3 or later) that starts the nodes of a topology. The text depends only on the request.
- * Strings from the request are quoted, so they never run as Ruby.
+ * Returns a Vagrantfile (for Vagrant 2.3 or later) that starts the nodes of a topology. The text depends only
+ * on the request. Strings from the request are quoted, so they never run as Ruby.
  * @throws UsageError unless the NICs are numbered consecutively from eth1
  */
 export function vagrantfile(request: VagrantfileRequest): string {

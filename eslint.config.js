@@ -4,8 +4,9 @@ import tseslint from 'typescript-eslint';
 const root = import.meta.dirname;
 
 /**
- * Which folder may import which. A folder may always import itself; a file or folder that is named here has its own rules, and
- * is not part of the folder around it. The command line, the tests and the bench may import everything but each other.
+ * Which folder may import which. A folder may always import itself; a file or folder that is named here has
+ * its own rules, and is not part of the folder around it. The command line, the tests and the bench may
+ * import everything but each other.
  */
 export const mayImport = {
   // the contracts: what a stack, a scenario, a fault, a check, a writer and a provider are

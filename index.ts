@@ -1,4 +1,7 @@
-/** Everything that a scenario or stack file of a user needs: `import { reset, type Scenario } from 'failover-lab'`. */
+/**
+ * Everything that a scenario or stack file of a user needs:
+ * `import { reset, type Scenario } from 'failover-lab'`.
+ */
 
 export type { Check, Judgement } from './lab/check.ts';
 export type { Fault, FaultContext, Proof } from './lab/fault.ts';

@@ -3,7 +3,10 @@ import { recordsOf } from './advice/run-series.ts';
 import { meanOf } from './advice/series.ts';
 import type { BenchRow } from './row.ts';
 
-/** Runs the series that test/fixtures/advice does not have, and compares all trials with the figures that reports quote. */
+/**
+ * Runs the series that test/fixtures/advice does not have, and compares all trials with the figures that
+ * reports quote.
+ */
 export async function benchAdvice(): Promise<BenchRow[]> {
   const rows: BenchRow[] = [];
   for (const trial of trials) {

@@ -28,8 +28,9 @@ const runMs = 1500;
 const stepTimeoutMs = 20_000;
 
 /**
- * Measures frames per second and latency through one pair of ports of the fabric and, in the same run with the same
- * clients, of QEMU's own hub, and the latency of a plain socket between the clients. About fifteen seconds.
+ * Measures frames per second and latency through one pair of ports of the fabric and, in the same run with
+ * the same clients, of QEMU's own hub, and the latency of a plain socket between the clients. About fifteen
+ * seconds.
  */
 export async function benchFabric(): Promise<BenchRow[]> {
   const directory = await mkdtemp(join(tmpdir(), 'lab-bench-'));
@@ -175,7 +176,9 @@ async function collect(socket: Socket, wantedBytes: number, start: () => void): 
   );
 }
 
-/** Frames that arrive per second while the sender keeps at most 1 MiB on the way, so that nothing is dropped. */
+/**
+ * Frames that arrive per second while the sender keeps at most 1 MiB on the way, so that nothing is dropped.
+ */
 async function measureRate([a, b]: Pair, bytes: number): Promise<number> {
   const one = frame(2, 1, bytes);
   const burst = Buffer.concat(Array.from({ length: Math.floor(65_536 / one.length) }, () => one));

@@ -62,7 +62,10 @@ async function hunts(folders: string[]): Promise<BenchRow[]> {
   return rows.flat().map(([what = '', measured = '']) => ({ what, measured, goal: '', ratio: '' }));
 }
 
-/** Runs one try at a time in each folder. In virtual time the same steps give the same run, so the searches share their runs. */
+/**
+ * Runs one try at a time in each folder. In virtual time the same steps give the same run, so the searches
+ * share their runs.
+ */
 function runnerIn(free: string[]): (steps: Step[]) => Promise<Outcome> {
   const known = new Map<string, Promise<Outcome>>();
   const waiting: ((folder: string) => void)[] = [];

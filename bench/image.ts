@@ -8,7 +8,10 @@ import { silent } from '../lab/util/progress.ts';
 import { ensureImage } from '../lab/providers/qemu/image.ts';
 import type { BenchRow } from './row.ts';
 
-/** Our image build beside the bare tool with the same packages, in one run, each into an empty folder. Needs root. */
+/**
+ * Our image build beside the bare tool with the same packages, in one run, each into an empty folder. Needs
+ * root.
+ */
 export async function benchImage(): Promise<BenchRow[]> {
   const folder = await mkdtemp(join(tmpdir(), 'lab-bench-image-'));
   const kept = process.env['XDG_CACHE_HOME'];

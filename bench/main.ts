@@ -14,7 +14,10 @@ import { benchVagrant } from './vagrant.ts';
 import { benchVirtualTime } from './virtual-time.ts';
 import { benchCost, benchJobs } from './workers.ts';
 
-/** `npm run bench [-- part ...]`. Measure on a host that does nothing else: two heavy things at once make both lie. */
+/**
+ * `npm run bench [-- part ...]`. Measure on a host that does nothing else: two heavy things at once make both
+ * lie.
+ */
 const parts: Readonly<Record<string, () => Promise<BenchRow[]>>> = {
   fabric: benchFabric,
   'stall-meter': benchStallMeter,

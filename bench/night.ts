@@ -15,7 +15,10 @@ const repeats = 5;
 const goalMs = 1000;
 const goalBytes = 2_000_000;
 
-/** A night of 40 cells with 30 nights of history, drawn in every format. The first drawing counts: a night is drawn once. */
+/**
+ * A night of 40 cells with 30 nights of history, drawn in every format. The first drawing counts: a night is
+ * drawn once.
+ */
 export function benchNight(): Promise<BenchRow[]> {
   const report = largeNight(stacks, scenarios, nights, repeats);
   const size = `${stacks * scenarios} cells and ${nights} nights`;

@@ -14,7 +14,9 @@ export function verdictOf(text: string): string {
   return text.split(' ')[0] ?? '';
 }
 
-/** Returns the text of a cell that is due to be measured. It keeps the verdict, and whether writes were lost. */
+/**
+ * Returns the text of a cell that is due to be measured. It keeps the verdict, and whether writes were lost.
+ */
 export function withoutFigures(text: string): string {
   if (isDue(text)) return text;
   return verdictOf(text) + (text.endsWith(' lost') ? ' with lost writes' : '') + outdated;
@@ -24,7 +26,10 @@ export function isDue(text = notMeasured): boolean {
   return text === notMeasured || text.endsWith(outdated);
 }
 
-/** Lists the cells whose verdict is not the one shown. A cell that the night could not measure counts as changed; a new one does not. */
+/**
+ * Lists the cells whose verdict is not the one shown. A cell that the night could not measure counts as
+ * changed; a new one does not.
+ */
 export function changedVerdicts(
   shown: Results,
   measured: Results,
@@ -86,7 +91,9 @@ function resultOf(run: RunSummary | null | undefined): string {
   return `${verdict} ${longestStallOf(run)}${loss}`;
 }
 
-/** Returns the longest stall of any window and service, e.g. `13.5 s`, or `over 20.0 s` if it had not ended. */
+/**
+ * Returns the longest stall of any window and service, e.g. `13.5 s`, or `over 20.0 s` if it had not ended.
+ */
 function longestStallOf(run: RunSummary): string {
   const stalls = [run, ...run.windows].flatMap(({ stallSeconds, phases }) =>
     stallSeconds === null

@@ -16,8 +16,8 @@ const page = join(root, 'docs/results.md');
 const folder = join(root, 'lab-results/manual');
 
 /**
- * Measures for an hour, and writes the last section of docs/results.md. The page shows which cells are left, so any checkout can
- * continue. If none is left, all are measured again.
+ * Measures for an hour, and writes the last section of docs/results.md. The page shows which cells are left,
+ * so any checkout can continue. If none is left, all are measured again.
  */
 export async function benchResults(): Promise<BenchRow[]> {
   const everything = [

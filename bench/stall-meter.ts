@@ -16,17 +16,17 @@ export interface MeasuredFreeze {
 }
 
 /**
- * How long before its usual end a write is caught by the freeze. A freeze that fits between two writes would be shorter for the
- * client than for the server; one that catches a write near its end adds its whole length to the time between two
- * acknowledgements, and the little that is left to do then is not counted twice. In virtual time a write takes about 3 ms, and
- * is caught in its middle.
+ * How long before its usual end a write is caught by the freeze. A freeze that fits between two writes would
+ * be shorter for the client than for the server; one that catches a write near its end adds its whole length
+ * to the time between two acknowledgements, and the little that is left to do then is not counted twice. In
+ * virtual time a write takes about 3 ms, and is caught in its middle.
  */
 const beforeEndMs = 27;
 const settleWrites = 10;
 
 /**
- * Freezes the active server for known times while a client writes, and measures each freeze as a scenario would. A freeze
- * begins while a write is in flight.
+ * Freezes the active server for known times while a client writes, and measures each freeze as a scenario
+ * would. A freeze begins while a write is in flight.
  */
 export async function measureFreezes(
   lab: Lab,
@@ -107,7 +107,10 @@ async function writes(writer: RunningWriter, count: number): Promise<void> {
   );
 }
 
-/** In real time, the last milliseconds are spun, for a timer is late by one or two. Virtual time would not pass meanwhile. */
+/**
+ * In real time, the last milliseconds are spun, for a timer is late by one or two. Virtual time would not
+ * pass meanwhile.
+ */
 async function until(lab: Lab, atMs: number): Promise<void> {
   const isExact = lab.accelerator === 'virtual';
   const sleepMs = atMs - labClock.nowMs() - (isExact ? 0 : 4);

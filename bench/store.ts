@@ -18,7 +18,10 @@ const runs = 10_000;
 const oldRuns = 200;
 const sample = new URL('../test/fixtures/records/schema-2-hard-halt.json.gz', import.meta.url);
 
-/** A results folder of many runs: copies of a record of a real run, with ids of their own. The files are in the page cache. */
+/**
+ * A results folder of many runs: copies of a record of a real run, with ids of their own. The files are in
+ * the page cache.
+ */
 export async function benchStore(): Promise<BenchRow[]> {
   const folder = await mkdtemp(join(tmpdir(), 'lab-bench-store-'));
   try {

@@ -8,8 +8,8 @@ const folder = dirname(fileURLToPath(import.meta.url));
 const Seconds = z.object({ libvirt: z.number(), cold: z.number(), warm: z.array(z.number()).min(1) });
 
 /**
- * The same stack from the same image on the same host, in one run: through Vagrant and libvirt, and embedded. Needs root and
- * what `npm run test:vagrant` needs.
+ * The same stack from the same image on the same host, in one run: through Vagrant and libvirt, and embedded.
+ * Needs root and what `npm run test:vagrant` needs.
  */
 export async function benchVagrant(): Promise<BenchRow[]> {
   const room = join(folder, '..', 'test', 'vagrant', 'run.ts');

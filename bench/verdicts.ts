@@ -3,12 +3,16 @@ import type { NightDocument } from '../reports/night/json.ts';
 import { writeResults } from './results-page.ts';
 import { changedVerdicts, resultsIn, resultsOf } from './results-tables.ts';
 
-/** In these cells, it depends on chance whether the stall is within its budget, e.g. on which packets are lost. */
+/**
+ * In these cells, it depends on chance whether the stall is within its budget, e.g. on which packets are
+ * lost.
+ */
 const cellsWithRandomStalls = ['pacemaker-nfs/lossy-replication'];
 
 /**
- * Returns the cells whose verdict in this night is not the one on the page. The page gets the new figures only if there is none.
- * A verdict that changed by chance does not count, and the page keeps that cell as it is.
+ * Returns the cells whose verdict in this night is not the one on the page. The page gets the new figures
+ * only if there is none. A verdict that changed by chance does not count, and the page keeps that cell as it
+ * is.
  */
 export async function checkVerdicts(page: string, night: NightDocument) {
   const shown = resultsIn(readFileSync(page, 'utf8'));

@@ -11,7 +11,10 @@ import type { BenchRow } from './row.ts';
 const project = join(import.meta.dirname, '..');
 const release = '1875b49';
 
-/** What a user waits for, beside an earlier release that runs one cluster at a time. Each has a cache of its own, empty at first. */
+/**
+ * What a user waits for, beside an earlier release that runs one cluster at a time. Each has a cache of its
+ * own, empty at first.
+ */
 export async function benchCost(): Promise<BenchRow[]> {
   const folder = await mkdtemp(join(tmpdir(), 'lab-bench-'));
   const old = join(folder, 'checkout');
@@ -82,7 +85,10 @@ export async function benchJobs(): Promise<BenchRow[]> {
   });
 }
 
-/** Looks at memory, disk and the fabrics, which schedule virtual time. @returns a function that ends it, and tells the result */
+/**
+ * Looks at memory, disk and the fabrics, which schedule virtual time.
+ * @returns a function that ends it, and tells the result
+ */
 function watchHost(folder: string): () => Promise<string> {
   const freeMib = (): number => Number(/MemAvailable:\s+(\d+)/.exec(textOf('/proc/meminfo'))?.[1]) / 1024;
   const diskMib = async (): Promise<number> =>

@@ -15,8 +15,8 @@ import { dirname, join, sep } from 'node:path';
 const sources = ['lab', 'provisioners', 'reports', 'scenarios', 'Vagrantfile.ts', 'index.ts', 'package.json'];
 
 /**
- * Brings dist/ up to date: compiles each .ts file that has changed and copies the other ones, such as guest programs. An output
- * has the modification time of its source.
+ * Brings dist/ up to date: compiles each .ts file that has changed and copies the other ones, such as guest
+ * programs. An output has the modification time of its source.
  * @param {string} folder the project's
  * @param {string} target the folder that has dist/
  */

@@ -29,8 +29,8 @@ export function nodeIsNewEnough(version) {
 }
 
 /**
- * Installs the npm packages of package-lock.json where they are missing or of other versions. Several processes may ask
- * at once; one installs, the others wait for it.
+ * Installs the npm packages of package-lock.json where they are missing or of other versions. Several
+ * processes may ask at once; one installs, the others wait for it.
  * @param {string} packageFolder
  * @param {{ withDevelopment: boolean }} options
  * @returns {Promise<{ message: string, hint: string, exitCode: number } | undefined>} what went wrong
@@ -83,7 +83,9 @@ function readPackages(file) {
   }
 }
 
-/** Waits its turn, bounded. The lock is a file with the holder's pid; that of a dead process is taken over. */
+/**
+ * Waits its turn, bounded. The lock is a file with the holder's pid; that of a dead process is taken over.
+ */
 async function takeLock(lockFile) {
   const mine = `${lockFile}.${String(process.pid)}`;
   writeFileSync(mine, `${String(process.pid)}\n`);

@@ -1,4 +1,5 @@
-// npm runs this after `npm ci`, before `npm pack`, and in a clone before it installs from Git: it completes dist/.
+// npm runs this after `npm ci`, before `npm pack`, and in a clone before it installs from Git: it completes
+// dist/.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';

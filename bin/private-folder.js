@@ -4,7 +4,8 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 
 /**
- * Returns a folder for the compiled program of a checkout that this user cannot write, e.g. because it belongs to another one.
+ * Returns a folder for the compiled program of a checkout that this user cannot write, e.g. because it
+ * belongs to another one.
  * @param {string} packageFolder
  * @throws Error if another user could put code there
  */

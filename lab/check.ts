@@ -7,13 +7,19 @@ export interface Judgement {
   message: string;
 }
 
-/** A pure function from the record of a run to a verdict. It reads nothing else, so an old run can be judged again. */
+/**
+ * A pure function from the record of a run to a verdict. It reads nothing else, so an old run can be judged
+ * again.
+ */
 export interface Check {
   name: string;
   judge(record: RunRecord): Judgement;
 }
 
-/** Runs the checks. If a check throws or returns no valid result, its verdict is `unknown` and its message says why. */
+/**
+ * Runs the checks. If a check throws or returns no valid result, its verdict is `unknown` and its message
+ * says why.
+ */
 export function judge(record: RunRecord, checks: readonly Check[]): CheckResult[] {
   return checks.map((check) => {
     try {
@@ -29,12 +35,18 @@ export function judge(record: RunRecord, checks: readonly Check[]): CheckResult[
   });
 }
 
-/** Returns the worst verdict (`fail`, then `unknown`, then `pass`); `unknown` if there are no checks or the test setup broke. */
+/**
+ * Returns the worst verdict (`fail`, then `unknown`, then `pass`); `unknown` if there are no checks or the
+ * test setup broke.
+ */
 export function overall(results: readonly CheckResult[], broken: string | null): Verdict {
   return broken === null ? worstVerdict(results) : 'unknown';
 }
 
-/** Combines several judgements into one, which has the worst of their verdicts and the messages of all judgements with that verdict. */
+/**
+ * Combines several judgements into one, which has the worst of their verdicts and the messages of all
+ * judgements with that verdict.
+ */
 export function combineJudgements(judgements: readonly Judgement[]): Judgement {
   const verdict = worstVerdict(judgements);
   const messages = judgements.filter((each) => each.verdict === verdict).map((each) => each.message);

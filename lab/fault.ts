@@ -20,9 +20,10 @@ export interface FaultContext {
   consoleFromByte: number;
   signal: AbortSignal;
   /**
-   * Adds an event to the record. A repeating fault, such as a flapping link, calls this each time it starts (`fault-struck`) or stops
-   * (`fault-lifted`).
-   * @param askedMs when the change was requested, on `labClock`; the change took effect between then and this call
+   * Adds an event to the record. A repeating fault, such as a flapping link, calls this each time it starts
+   * (`fault-struck`) or stops (`fault-lifted`).
+   * @param askedMs when the change was requested, on `labClock`; the change took effect between then and this
+   *   call
    */
   tell: (kind: 'fault-struck' | 'fault-lifted', text: string, askedMs: number) => void;
 }
@@ -31,13 +32,16 @@ export interface FaultContext {
 export interface Proof {
   /** One sentence for each observation, including who observed it. */
   proof: string[];
-  /** When the node sent its last network frame, in milliseconds on `labClock`. Set only by faults that take a node down. */
+  /**
+   * When the node sent its last network frame, in milliseconds on `labClock`. Set only by faults that take a
+   * node down.
+   */
   lostMs?: number;
 }
 
 /**
- * A way to break a node and to heal it again. `lab` calls `inject`, `proven`, `heal` and `healed` in this order. A fault may keep
- * state between these calls, so do not use the same object on two labs.
+ * A way to break a node and to heal it again. `lab` calls `inject`, `proven`, `heal` and `healed` in this
+ * order. A fault may keep state between these calls, so do not use the same object on two labs.
  */
 export interface Fault {
   readonly name: string;
@@ -46,11 +50,14 @@ export interface Fault {
   /** What the provider must support. */
   readonly needs: readonly Capability[];
   /**
-   * Time after which the fault heals itself, in milliseconds, even if `lab` was killed. If it is not set, the fault stays until `heal` is
-   * called, or until the next command restores the lab.
+   * Time after which the fault heals itself, in milliseconds, even if `lab` was killed. If it is not set, the
+   * fault stays until `heal` is called, or until the next command restores the lab.
    */
   readonly ttlMs?: number;
-  /** True if healing runs a command on the node. If the cluster has powered the node off, `lab` powers it on first. */
+  /**
+   * True if healing runs a command on the node. If the cluster has powered the node off, `lab` powers it on
+   * first.
+   */
   readonly healsInside?: true;
   /** True if the fault only slows something down. */
   readonly onlySlows?: boolean;
@@ -59,19 +66,23 @@ export interface Fault {
   /** Injects the fault, and returns without waiting for its effect. */
   inject(context: FaultContext): Promise<void>;
   /**
-   * Waits for evidence that the fault took effect. Depending on the fault, the evidence is observed from outside (power state, console,
-   * network) or is the output of a command on the node.
+   * Waits for evidence that the fault took effect. Depending on the fault, the evidence is observed from
+   * outside (power state, console, network) or is the output of a command on the node.
    * @throws TimeoutError if there is no evidence
    */
   proven(context: FaultContext): Promise<Proof>;
   /** Heals the fault. Must do no harm if it runs twice, or if `inject` failed halfway. */
   heal(context: FaultContext): Promise<void>;
   /**
-   * If the cluster has already ended the fault, e.g. by fencing the node, returns a sentence saying how. `heal` is then skipped.
+   * If the cluster has already ended the fault, e.g. by fencing the node, returns a sentence saying how.
+   * `heal` is then skipped.
    * @param injectedMs when the fault was injected, on `labClock`
    */
   liftedByCluster?(context: FaultContext, injectedMs: number): Promise<string | undefined>;
-  /** If the fault ended without being healed, e.g. because of a reboot, returns a sentence saying so. Does not wait. */
+  /**
+   * If the fault ended without being healed, e.g. because of a reboot, returns a sentence saying so. Does not
+   * wait.
+   */
   ended?(context: FaultContext): Promise<string | undefined>;
   /** Waits until the fault is gone, not until the cluster has recovered. */
   healed(context: FaultContext): Promise<void>;

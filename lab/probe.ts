@@ -2,7 +2,9 @@ import type { Lab } from './provider.ts';
 import type { Workload } from './stack.ts';
 import type { Sample } from './results/clients/stall.ts';
 
-/** A record (the data of one write) that was acknowledged, and so must be there when the data is read back. */
+/**
+ * A record (the data of one write) that was acknowledged, and so must be there when the data is read back.
+ */
 export interface LedgerEntry {
   sequence: number;
   /** CRC-32 (ISO 3309) of the payload, eight hex digits. */
@@ -19,8 +21,8 @@ export interface WriterData {
   /** Path of the records on the client. */
   path: string;
   /**
-   * One entry for each restart of the writer after a client reboot: the time on the run's clock, and the number of the first operation.
-   * Absent if the writer was never restarted.
+   * One entry for each restart of the writer after a client reboot: the time on the run's clock, and the
+   * number of the first operation. Absent if the writer was never restarted.
    */
   restarts?: readonly { atMs: number; sequence: number }[];
   /** Set if the last operation never returned: the time at which lab stopped waiting for it. */
@@ -34,21 +36,42 @@ export interface RunningWriter {
   readonly acknowledged: number;
   /** When the last acknowledgement arrived, on the run's clock. */
   readonly lastAcknowledgedMs: number | undefined;
-  /** Median latency of the latest operations, from their scheduled start to their acknowledgement. Undefined until one is acknowledged. */
+  /**
+   * Median latency of the latest operations, from their scheduled start to their acknowledgement. Undefined
+   * until one is acknowledged.
+   */
   readonly usualLatencyMs: number | undefined;
-  /** Time from when the last acknowledged operation was due until it was reported; undefined before the first one. */
+  /**
+   * Time from when the last acknowledged operation was due until it was reported; undefined before the first
+   * one.
+   */
   readonly behindMs: number | undefined;
-  /** When operation 0 was due, on the run's clock; operation n is due n intervals later. Undefined until an operation ends. */
+  /**
+   * When operation 0 was due, on the run's clock; operation n is due n intervals later. Undefined until an
+   * operation ends.
+   */
   readonly firstDueMs: number | undefined;
   /** True if the program ended unexpectedly, i.e. before stop() or leave() was called. */
   readonly ended: boolean;
-  /** True if the writer ended after leave() and has not been restarted. Meanwhile, scenarios do not wait for its writes. */
+  /**
+   * True if the writer ended after leave() and has not been restarted. Meanwhile, scenarios do not wait for
+   * its writes.
+   */
   readonly away: boolean;
-  /** Call this before injecting a fault on the client. From then on, the program may end and the client's clock may be reset. */
+  /**
+   * Call this before injecting a fault on the client. From then on, the program may end and the client's
+   * clock may be reset.
+   */
   leave(): void;
-  /** Starts the program again if a reboot of the client has ended it; it continues with the next record of the same file. */
+  /**
+   * Starts the program again if a reboot of the client has ended it; it continues with the next record of the
+   * same file.
+   */
   restart(): Promise<void>;
-  /** Waits for the operation in progress, and ends the program. With `hurry`, an operation that hangs is soon given up. */
+  /**
+   * Waits for the operation in progress, and ends the program. With `hurry`, an operation that hangs is soon
+   * given up.
+   */
   stop(options?: { hurry: boolean }): Promise<WriterData>;
 }
 

@@ -7,9 +7,11 @@ import type { Progress } from './util/progress.ts';
 import type { Topology } from './machines/topology.ts';
 
 /**
- * What a provider can do. If a scenario needs a capability that is missing, its verdict is `unknown` and no machine boots.
+ * What a provider can do. If a scenario needs a capability that is missing, its verdict is `unknown` and no
+ * machine boots.
  * - `network-rules`: drop all frames or a share of them, delay them or throttle them, in each direction.
- * - `fabric`: observe and capture frames outside the guests. The fabric is the virtual switch that `lab` itself runs.
+ * - `fabric`: observe and capture frames outside the guests. The fabric is the virtual switch that `lab`
+ *   itself runs.
  * - `fence`: a server can ask the host to power another server off and on.
  */
 export const capabilities = [
@@ -33,7 +35,10 @@ export const providerCapabilities: Readonly<Record<ProviderName, ReadonlySet<Cap
   libvirt: new Set(vagrantCapabilities),
 };
 
-/** The clock of emulated machines. `real` is the host's; `virtual` advances only while lab waits for a guest or a timer. */
+/**
+ * The clock of emulated machines. `real` is the host's; `virtual` advances only while lab waits for a guest
+ * or a timer.
+ */
 export const timeKinds = ['virtual', 'real'] as const;
 export type LabTime = (typeof timeKinds)[number];
 
@@ -42,7 +47,10 @@ export interface LabRequest {
   name: string;
   topology: Topology;
   platform: Platform;
-  /** True if the lab is only needed for this command. In virtual time, such a lab stops soon after the command ends or is killed. */
+  /**
+   * True if the lab is only needed for this command. In virtual time, such a lab stops soon after the command
+   * ends or is killed.
+   */
   isTemporary?: boolean | undefined;
   /** Only for `up`: true if the servers will use the fence agent of the lab. */
   fences?: boolean;
@@ -56,21 +64,30 @@ export interface Provider {
   readonly capabilities: ReadonlySet<Capability>;
   /** True if a failed `up` leaves its machines in place, and the next `up` continues with them. */
   readonly resumesUp: boolean;
-  /** Options for creating this provider in a worker process, which runs a copy of the cluster. Absent if it cannot run copies. */
+  /**
+   * Options for creating this provider in a worker process, which runs a copy of the cluster. Absent if it
+   * cannot run copies.
+   */
   readonly copyOptions?: object;
-  /** Returns the facts about the host that will be stored in the record of each run. Providers that need a running machine for this omit the method. */
+  /**
+   * Returns the facts about the host that will be stored in the record of each run. Providers that need a
+   * running machine for this omit the method.
+   */
   expectedHost?(): Promise<{ accelerator: string; host: Readonly<Record<string, string>> }>;
   /**
-   * Called before `up` replaces a lab that has a snapshot. Does what it can without touching that snapshot, so that the snapshot
-   * survives a problem of the host.
+   * Called before `up` replaces a lab that has a snapshot. Does what it can without touching that snapshot,
+   * so that the snapshot survives a problem of the host.
    */
   prepareReplacement?(request: LabRequest, progress: Progress, signal: AbortSignal): Promise<void>;
   /**
-   * Starts every node of the topology with its name, addresses and keys, and waits until it is reachable. Nothing is provisioned. If
-   * the lab is already running, this attaches to it.
+   * Starts every node of the topology with its name, addresses and keys, and waits until it is reachable.
+   * Nothing is provisioned. If the lab is already running, this attaches to it.
    */
   up(request: LabRequest, progress: Progress, signal: AbortSignal): Promise<Lab>;
-  /** Connects to a running lab. Returns undefined if any machine is down. With `evenBroken`, one running machine is enough. */
+  /**
+   * Connects to a running lab. Returns undefined if any machine is down. With `evenBroken`, one running
+   * machine is enough.
+   */
   attach(
     request: LabRequest,
     signal: AbortSignal,
@@ -109,16 +126,25 @@ export interface Lab {
   machine(node: string): Machine;
   readonly machines: readonly Machine[];
   readonly network: LabNetwork;
-  /** The same object as `network` if the network is the fabric (the virtual switch of `lab`); otherwise undefined. */
+  /**
+   * The same object as `network` if the network is the fabric (the virtual switch of `lab`); otherwise
+   * undefined.
+   */
   readonly fabric: Fabric | undefined;
-  /** Switches the power off or on at once. `on` does not wait for the boot. If the machine is already running, `on` resets it. */
+  /**
+   * Switches the power off or on at once. `on` does not wait for the boot. If the machine is already running,
+   * `on` resets it.
+   */
   power(node: string, state: 'on' | 'off'): Promise<void>;
   powerState(node: string): Promise<'running' | 'paused' | 'off'>;
   pause(node: string): Promise<void>;
   resume(node: string): Promise<void>;
   /** Unplugs the cable of a NIC or plugs it back in, so that the guest loses or regains carrier. */
   link(node: string, nic: string, state: 'up' | 'down'): Promise<void>;
-  /** Saves the memory and disks of all nodes at one instant, and replaces any snapshot of this name. The lab keeps running. */
+  /**
+   * Saves the memory and disks of all nodes at one instant, and replaces any snapshot of this name. The lab
+   * keeps running.
+   */
   snapshot(name: string, progress: Progress, signal: AbortSignal): Promise<void>;
   /** Waits until the node answers again after a boot and its clock is set. */
   reachable(node: string, timeoutMs: number, signal?: AbortSignal): Promise<void>;

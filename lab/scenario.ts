@@ -8,7 +8,10 @@ import type { EventKind } from './results/events/event-kinds.ts';
 import type { ClusterState } from './results/state/cluster-state.ts';
 import type { Timeouts, Settings, Stack } from './stack.ts';
 
-/** A sequence of faults and waits that runs while the clients write. Its checks then judge the record of the run. */
+/**
+ * A sequence of faults and waits that runs while the clients write. Its checks then judge the record of the
+ * run.
+ */
 export interface Scenario {
   readonly name: string;
   readonly title: string;
@@ -25,18 +28,25 @@ export interface Scenario {
 export const scenarioFiles = new WeakMap<Scenario, { path: string; changedMs: number }>();
 
 /**
- * The actions and waits that a scenario can use. Every call becomes an event of the record. A wait without a `timeoutMs` takes its time
- * limit from `timeouts`, and (except for `see`) ends early if the cluster settles in a state other than the expected one.
+ * The actions and waits that a scenario can use. Every call becomes an event of the record. A wait without a
+ * `timeoutMs` takes its time limit from `timeouts`, and (except for `see`) ends early if the cluster settles
+ * in a state other than the expected one.
  */
 export interface Stage {
   readonly settings: Settings;
   /** Time limits of waits, derived from the settings. They do not decide whether a stall passes. */
   readonly timeouts: Timeouts;
-  /** Networks, daemons, disks and commands of the cluster. @throws UsageError if the stack does not define them */
+  /**
+   * Networks, daemons, disks and commands of the cluster.
+   * @throws UsageError if the stack does not define them
+   */
   readonly faultTargets: () => FaultTargets;
   /** The machines and their networks. */
   readonly topology: Lab['topology'];
-  /** Returns the NICs of a node on a network; for a bond, only the first one. @throws UsageError if there is none */
+  /**
+   * Returns the NICs of a node on a network; for a bond, only the first one.
+   * @throws UsageError if there is none
+   */
   readonly nicsOf: (node: string, network: string) => string[];
   /** Time until the cluster declares a silent server dead. */
   readonly detectionMs: number;
@@ -48,39 +58,55 @@ export interface Stage {
   readonly active: () => Promise<string>;
   readonly clients: readonly string[];
   readonly servers: readonly string[];
-  /** Returns the other server. If there are several, returns the one that holds the service, or else the first. */
+  /**
+   * Returns the other server. If there are several, returns the one that holds the service, or else the
+   * first.
+   */
   readonly peerOf: (node: string) => string;
-  /** Injects a fault on a node, and waits for proof that it took effect. By then it has been active for at least `elapsedMs`. */
+  /**
+   * Injects a fault on a node, and waits for proof that it took effect. By then it has been active for at
+   * least `elapsedMs`.
+   */
   readonly inject: (fault: Fault, node: string) => Promise<{ elapsedMs: number }>;
   /** Heals an injected fault and waits until it is gone. */
   readonly heal: (fault: Fault, node: string) => Promise<void>;
-  /** Measures the clients' stalls while `during` runs, divides them into phases, and compares them with a budget. */
+  /**
+   * Measures the clients' stalls while `during` runs, divides them into phases, and compares them with a
+   * budget.
+   */
   readonly window: (window: WindowRequest, during: () => Promise<void>) => Promise<void>;
   /** Waits until every client has had 20 more writes acknowledged. */
   readonly clientsWrite: (options?: { timeoutMs?: number }) => Promise<void>;
-  /** Waits until only this node holds the service. The checks then expect the service on this node at the end of the run. */
+  /**
+   * Waits until only this node holds the service. The checks then expect the service on this node at the end
+   * of the run.
+   */
   readonly serviceOn: (node: string, options?: { timeoutMs?: number }) => Promise<void>;
   /** Waits until the replicas are connected and up to date. */
   readonly redundant: (options?: { timeoutMs?: number }) => Promise<void>;
   /**
-   * Waits until every client is back on schedule, so that no write is left out of the measurement. Gives up early, with a note in
-   * the record, if a client writes too slowly to catch up.
+   * Waits until every client is back on schedule, so that no write is left out of the measurement. Gives up
+   * early, with a note in the record, if a client writes too slowly to catch up.
    */
   readonly caughtUp: (options?: { timeoutMs?: number }) => Promise<void>;
   /**
-   * Waits until a single node has held the service for `forMs` (default: 10 s), and returns that node. The checks then expect the service
-   * on this node at the end of the run.
+   * Waits until a single node has held the service for `forMs` (default: 10 s), and returns that node. The
+   * checks then expect the service on this node at the end of the run.
    */
   readonly settled: (options?: { timeoutMs?: number; forMs?: number }) => Promise<string>;
   /** Waits until both servers hold the service: a split brain. */
   readonly bothActive: (options?: { timeoutMs?: number }) => Promise<void>;
   /** Runs an operator's command on a node. @throws CommandError */
   readonly runCommand: (command: OperatorCommand) => Promise<void>;
-  /** Repeats a command on a node until its output matches a pattern. Returns the output, and adds it to the record. */
+  /**
+   * Repeats a command on a node until its output matches a pattern. Returns the output, and adds it to the
+   * record.
+   */
   readonly see: (look: Look, options?: { timeoutMs?: number }) => Promise<string>;
   /**
-   * Waits for an event or a state of the cluster, then waits for another `afterMs`, and returns the state. An event counts if it came after
-   * the last `inject`, `heal` or `runCommand` began, and after the event of the previous `until`.
+   * Waits for an event or a state of the cluster, then waits for another `afterMs`, and returns the state. An
+   * event counts if it came after the last `inject`, `heal` or `runCommand` began, and after the event of the
+   * previous `until`.
    */
   readonly until: (
     awaited: AwaitedEvent | AwaitedState,
@@ -115,9 +141,15 @@ interface AnyWindow {
 }
 
 export interface ServiceMoves extends AnyWindow {
-  /** `node-lost`: the peer takes over because the server seems dead; `planned`: the cluster moves the service on purpose. */
+  /**
+   * `node-lost`: the peer takes over because the server seems dead; `planned`: the cluster moves the service
+   * on purpose.
+   */
   cause: 'node-lost' | 'planned';
-  /** The old server keeps serving clients although its peer considers it dead, so the stall does not include the detection time. */
+  /**
+   * The old server keeps serving clients although its peer considers it dead, so the stall does not include
+   * the detection time.
+   */
   servesOn?: true;
   /** How long the scenario keeps the cluster from taking over, e.g. by withholding its quorum. */
   heldUpMs?: number;
@@ -127,19 +159,23 @@ export interface ServiceStays extends AnyWindow {
   cause: 'none';
   /** The cluster is allowed to move the service. If it does, the window is judged as a planned move. */
   mayMove?: true;
-  /** How long the fault may block the clients (default: not noticeably). It is added to the budget of the stall. */
+  /**
+   * How long the fault may block the clients (default: not noticeably). It is added to the budget of the
+   * stall.
+   */
   outageMs?: number;
   /**
-   * The shortest time for which the fault blocks the clients (default: `outageMs`), e.g. one cut of a flapping link; 0 if it may not block
-   * them at all. The predicted stall is based on it.
+   * The shortest time for which the fault blocks the clients (default: `outageMs`), e.g. one cut of a
+   * flapping link; 0 if it may not block them at all. The predicted stall is based on it.
    */
   minOutageMs?: number;
   /** An older name of `minOutageMs`. */
   eachOutageMs?: number;
   /**
-   * The event that ends the outage (default: `fault-lifted`, the fault is healed). `replication-lost`: the server stops waiting for
-   * its peer's replica. `service-started`: the servers had no power, and one of them has to boot and start the service.
-   * `service-restarted`: the repair restarts the service where it is, which takes up to outageMs.
+   * The event that ends the outage (default: `fault-lifted`, the fault is healed). `replication-lost`: the
+   * server stops waiting for its peer's replica. `service-started`: the servers had no power, and one of them
+   * has to boot and start the service. `service-restarted`: the repair restarts the service where it is,
+   * which takes up to outageMs.
    */
   outageEnds?: 'fault-lifted' | 'replication-lost' | 'service-started' | 'service-restarted';
   /** For `service-started`: the settings that make a booted server wait for its peer. */
@@ -157,7 +193,9 @@ export interface AwaitedState {
   /** What is awaited, in words. */
   what: string;
   state: (state: ClusterState) => boolean;
-  /** A machine-readable label for the event that records this wait. Checks use the label to find the event. */
+  /**
+   * A machine-readable label for the event that records this wait. Checks use the label to find the event.
+   */
   shows?: EventLabel;
 }
 

@@ -18,7 +18,10 @@ export interface Setting {
   name: string;
   description: string;
   unit?: string;
-  /** The default in each edition. `period` uses the value from the stack's how-to article; `current` usually does too. */
+  /**
+   * The default in each edition. `period` uses the value from the stack's how-to article; `current` usually
+   * does too.
+   */
   defaults: Readonly<Record<Edition, SettingValue>>;
   /** If true and the default is empty, the name is absent from `Settings` unless the user gives a value. */
   isOptional?: boolean;
@@ -32,13 +35,17 @@ export interface Monitor {
   /** Prints a line for each event, until its stdin is closed. */
   command: string;
   /**
-   * Returns the event for a line, or undefined if there is none. If the line has a time stamp, `guestMs` is that time on the node's wall
-   * clock, in milliseconds since the epoch. Without a time stamp, the event gets the time at which the line reached the host.
+   * Returns the event for a line, or undefined if there is none. If the line has a time stamp, `guestMs` is
+   * that time on the node's wall clock, in milliseconds since the epoch. Without a time stamp, the event gets
+   * the time at which the line reached the host.
    */
   parse(line: string): MonitorEvent | undefined;
 }
 
-/** The built-in stacks use `MonitorEvent<EventKind>`, so that a misspelt kind does not compile. Other stacks may define their own kinds. */
+/**
+ * The built-in stacks use `MonitorEvent<EventKind>`, so that a misspelt kind does not compile. Other stacks
+ * may define their own kinds.
+ */
 export type MonitorEvent<Kind extends string = string> = Omit<
   TimelineEvent,
   'atMs' | 'uncertaintyMs' | 'node' | 'kind'
@@ -61,8 +68,8 @@ export interface PhaseMarker {
 export type Workload = FileAppend | HttpPut | SqlInsert | Connect;
 
 /**
- * Each operation appends a record to the client's own file in `directory`, which must exist on the client. Writes bypass the client's
- * cache (O_DIRECT and O_DSYNC).
+ * Each operation appends a record to the client's own file in `directory`, which must exist on the client.
+ * Writes bypass the client's cache (O_DIRECT and O_DSYNC).
  */
 export interface NfsAppend {
   kind: 'nfs-append';
@@ -75,14 +82,20 @@ export interface SmbAppend extends Omit<NfsAppend, 'kind'> {
   kind: 'smb-append';
 }
 
-/** Like `NfsAppend`, but to a file system on a block device of the client, such as an iSCSI disk. Each record has its own sector. */
+/**
+ * Like `NfsAppend`, but to a file system on a block device of the client, such as an iSCSI disk. Each record
+ * has its own sector.
+ */
 export interface BlockAppend extends Omit<NfsAppend, 'kind'> {
   kind: 'block-append';
 }
 
 export type FileAppend = NfsAppend | SmbAppend | BlockAppend;
 
-/** Each operation writes a record to the client's own file below `directory` on a web server, using PUT with Content-Range. */
+/**
+ * Each operation writes a record to the client's own file below `directory` on a web server, using PUT with
+ * Content-Range.
+ */
 export interface HttpPut {
   kind: 'http-put';
   /** The addresses of the web server. They are assigned to the clients in turn. */
@@ -99,7 +112,10 @@ export interface HttpPut {
 interface Requests {
   address: string;
   port: number;
-  /** Prefix of the key under which an SQL writer stores its rows. It may be empty, and `Connect` does not use it. */
+  /**
+   * Prefix of the key under which an SQL writer stores its rows. It may be empty, and `Connect` does not use
+   * it.
+   */
   directory: string;
   intervalMs: number;
   /** An operation that is not answered by then has failed. */
@@ -112,7 +128,9 @@ export interface SqlInsert extends Requests {
   engine: 'mariadb' | 'postgresql';
 }
 
-/** Opens one connection per operation, and writes nothing. With `http`, it waits for the answer to a request. */
+/**
+ * Opens one connection per operation, and writes nothing. With `http`, it waits for the answer to a request.
+ */
 export interface Connect extends Requests {
   kind: 'connect';
   http: boolean;
@@ -127,28 +145,43 @@ export interface Timeouts {
   takeoverMs: number;
   /** Until the replicas are connected and up to date, including the boot of a server. */
   redundancyMs: number;
-  /** Until a server has booted and taken the service back. Also the default limit of `serviceOn`, `settled` and `until`. */
+  /**
+   * Until a server has booted and taken the service back. Also the default limit of `serviceOn`, `settled`
+   * and `until`.
+   */
   failbackMs: number;
 }
 
 /**
- * The cluster's timers. While one is running, the cluster may be silent although it is about to act. Once all have expired
- * without an event, `lab` assumes that the state of the cluster will not change any more.
+ * The cluster's timers. While one is running, the cluster may be silent although it is about to act. Once all
+ * have expired without an event, `lab` assumes that the state of the cluster will not change any more.
  */
 export interface Waits {
   /** The longest timer that always runs, such as the interval of a monitor. */
   quietMs: number;
-  /** The longest timer that can run while a fault is active, e.g. the timeout of a monitor operation that the fault causes to hang. */
+  /**
+   * The longest timer that can run while a fault is active, e.g. the timeout of a monitor operation that the
+   * fault causes to hang.
+   */
   faultyMs: number;
   /** How long a server waits for the others after its cluster manager has started. */
   startMs: number;
-  /** A delayed failback to `server`: after its return (keepalived's `preempt_delay`), or after a ban for a failure (`failure-timeout`). */
+  /**
+   * A delayed failback to `server`: after its return (keepalived's `preempt_delay`), or after a ban for a
+   * failure (`failure-timeout`).
+   */
   failback?: { server: string; nameInLog?: string; afterReturnMs?: number; afterBanMs?: number };
   /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
-  /** How often the cluster manager retries a failed resource, or failed fencing, before it does something else. */
+  /**
+   * How often the cluster manager retries a failed resource, or failed fencing, before it does something
+   * else.
+   */
   retryLimits?: { resource: number; fencing: number };
-  /** By phase name, the settings that reports cite for the phases after a boot: `wait-for-peer` and `form` (a cluster). */
+  /**
+   * By phase name, the settings that reports cite for the phases after a boot: `wait-for-peer` and `form` (a
+   * cluster).
+   */
   governedBy: Readonly<Record<string, string>>;
 }
 
@@ -167,7 +200,10 @@ export interface MeasuredService {
   title: string;
   address: string;
   tcpPort?: number;
-  /** The names by which events refer to parts of the service: its addresses, paths, and DRBD resources and devices. */
+  /**
+   * The names by which events refer to parts of the service: its addresses, paths, and DRBD resources and
+   * devices.
+   */
   subjects?: readonly string[];
   clients: readonly string[];
   workload: Workload;
@@ -175,7 +211,9 @@ export interface MeasuredService {
 }
 
 export type Budget = Window['budget'];
-/** `needsOperator` marks a problem that will not end until someone acts, so that there is no point in waiting. */
+/**
+ * `needsOperator` marks a problem that will not end until someone acts, so that there is no point in waiting.
+ */
 export type Health = (FinalState['health'][number] & { needsOperator?: true })[];
 
 export interface Takeover {
@@ -189,7 +227,9 @@ export interface Takeover {
   restarts?: true;
 }
 
-/** A kind of cluster: its machines, how they are set up, and how to read its state. Create one with `stackOf`. */
+/**
+ * A kind of cluster: its machines, how they are set up, and how to read its state. Create one with `stackOf`.
+ */
 export interface Stack {
   readonly name: string;
   readonly title: string;
@@ -197,11 +237,16 @@ export interface Stack {
   readonly manager?: ClusterFacts['manager'] | undefined;
   /** The article that the stack is based on, if any. */
   readonly article?: { title: string; author: string; date: string; language: string };
-  /** Present if the stack is a twin, i.e. a copy of a user's cluster that is built from its configuration files. */
+  /**
+   * Present if the stack is a twin, i.e. a copy of a user's cluster that is built from its configuration
+   * files.
+   */
   twin?(settings: Settings): TwinFacts;
   /** Returns the user's scripts in a twin, for excerpts on the terminal. Records do not keep them. */
   scripts?(): Script[];
-  /** Audits the files of a twin once. Afterwards, the result of `twin` includes the findings. Never throws. */
+  /**
+   * Audits the files of a twin once. Afterwards, the result of `twin` includes the findings. Never throws.
+   */
   audit?(): Promise<void>;
   /** The longest stall that passes, unless the user gives another limit for the run. */
   readonly maxStallSeconds?: number;
@@ -211,20 +256,29 @@ export interface Stack {
   readonly recommended?: Settings;
   /** Returns a message for each invalid combination of settings. */
   validate(settings: Settings): string[];
-  /** Returns the capabilities that the provider needs for these settings, each with the setting that requires it. */
+  /**
+   * Returns the capabilities that the provider needs for these settings, each with the setting that requires
+   * it.
+   */
   needs?(settings: Settings): readonly { capability: Capability; setting: string }[];
-  /** Returns the machines and networks. Settings may add cables, but must not change the nodes, their roles or their addresses. */
+  /**
+   * Returns the machines and networks. Settings may add cables, but must not change the nodes, their roles or
+   * their addresses.
+   */
   topology(edition: Edition, settings?: Settings): Topology;
   /** Returns the operating system of the nodes; without settings, the default one. */
   platform(edition: Edition, settings?: Settings): Platform;
-  /** Returns the steps that build the cluster, without side effects. Each lab gets new `secrets`; a printed plan gets placeholders. */
+  /**
+   * Returns the steps that build the cluster, without side effects. Each lab gets new `secrets`; a printed
+   * plan gets placeholders.
+   */
   plan(edition: Edition, settings: Settings, secrets: Secrets): Plan;
   /** The mistakes in the article, and how the stack handles them. */
   readonly errata: readonly Erratum[];
   readonly secretNames: readonly string[];
   /**
-   * Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an edition that cannot run.
-   * The method keeps its old name, because users' own stacks implement it.
+   * Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an
+   * edition that cannot run. The method keeps its old name, because users' own stacks implement it.
    */
   anatomy(edition: Edition, settings: Settings): FaultTargets | undefined;
   /** Returns the address, port and path at which clients reach the service. */
@@ -232,8 +286,9 @@ export interface Stack {
   /** Returns the node that holds the service when all nodes are healthy. */
   preferredActive(edition: Edition): string;
   /**
-   * Checks every condition of a healthy cluster. `thorough` adds the slow checks, such as test writes and fsck. `isStarting` accepts
-   * a standby that could not take over, so that a flawed cluster can be started and tested.
+   * Checks every condition of a healthy cluster. `thorough` adds the slow checks, such as test writes and
+   * fsck. `isStarting` accepts a standby that could not take over, so that a flawed cluster can be started
+   * and tested.
    */
   health(
     lab: Lab,
@@ -242,32 +297,53 @@ export interface Stack {
   ): Promise<Health>;
   /** Returns the nodes that hold the service now. In a split brain there are several. */
   active(lab: Lab): Promise<string[]>;
-  /** Checks that both replicas are connected and up to date. `stuck` means that they will not recover without an operator. */
+  /**
+   * Checks that both replicas are connected and up to date. `stuck` means that they will not recover without
+   * an operator.
+   */
   redundant(lab: Lab): Promise<{ ok: boolean; found: string; stuck?: boolean }>;
   monitors(lab: Lab, settings: Settings): Monitor[];
   /** Returns what the clients do while a scenario runs. `lab` has a writer for each kind of workload. */
   workload(settings: Settings): Workload;
-  /** Returns all services, if there are several. The other methods describe the first service, which scenarios act on. */
+  /**
+   * Returns all services, if there are several. The other methods describe the first service, which scenarios
+   * act on.
+   */
   services?(settings: Settings): readonly MeasuredService[];
-  /** Returns the time until a silent server is declared dead: heartbeat's deadtime, or Corosync's token plus consensus. */
+  /**
+   * Returns the time until a silent server is declared dead: heartbeat's deadtime, or Corosync's token plus
+   * consensus.
+   */
   detectionMs(settings: Settings): number;
-  /** Returns the longest time between two heartbeats: heartbeat's keepalive, or Corosync's token retransmit interval. */
+  /**
+   * Returns the longest time between two heartbeats: heartbeat's keepalive, or Corosync's token retransmit
+   * interval.
+   */
   heartbeatIntervalMs(settings: Settings): number;
   /** True if the service returns to its preferred node automatically. */
   failsBack(settings: Settings): boolean;
-  /** Returns the phases of a takeover in order. The last one, `reconnect` or `resume`, ends with the first acknowledged write. */
+  /**
+   * Returns the phases of a takeover in order. The last one, `reconnect` or `resume`, ends with the first
+   * acknowledged write.
+   */
   phases(takeover: Takeover, settings: Settings): PhaseMarker[];
   budget(takeover: Takeover, settings: Settings): Budget;
   /** Returns the timers of a takeover. `lab` predicts the shortest and the expected stall from them. */
   timing(takeover: Takeover, settings: Settings): Timing;
-  /** Returns how long `lab` waits for the cluster. The method keeps its old name, because users' own stacks implement it. */
+  /**
+   * Returns how long `lab` waits for the cluster. The method keeps its old name, because users' own stacks
+   * implement it.
+   */
   patience(settings: Settings): Timeouts;
   /**
-   * Returns the cluster's timers, so that a wait can end early once the cluster has stopped changing. If this method is absent, an
-   * unsuccessful wait lasts until its time limit.
+   * Returns the cluster's timers, so that a wait can end early once the cluster has stopped changing. If this
+   * method is absent, an unsuccessful wait lasts until its time limit.
    */
   waits?(settings: Settings): Waits;
-  /** Reads the acknowledged records back, first from the other clients and then from each replica, and compares the replicas. */
+  /**
+   * Reads the acknowledged records back, first from the other clients and then from each replica, and
+   * compares the replicas.
+   */
   readBack(
     lab: Lab,
     writers: readonly WriterData[],
@@ -291,8 +367,14 @@ export interface ReadBackResult {
     /** True if the reader is a replica that reports itself as not up to date. */
     cutOff?: boolean;
   }[];
-  /** An error message for each replica that should have the records but could not be read. The check for lost writes then cannot pass. */
+  /**
+   * An error message for each replica that should have the records but could not be read. The check for lost
+   * writes then cannot pass.
+   */
   unread?: string[];
-  /** The result of comparing the replicas, or the reason why they were not compared; null if the cluster has no replicas. */
+  /**
+   * The result of comparing the replicas, or the reason why they were not compared; null if the cluster has
+   * no replicas.
+   */
   replicas: FinalState['replicas'] | { notCompared: string };
 }

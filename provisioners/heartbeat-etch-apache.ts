@@ -20,7 +20,9 @@ import { safeSettings } from './parts/heartbeat/safeguards.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 import { webClients } from './parts/web/web-clients.ts';
 
-/** Apache on DRBD, managed by heartbeat over a crossover cable: "Serveur Linux haute disponibilité" of 2007. */
+/**
+ * Apache on DRBD, managed by heartbeat over a crossover cable: "Serveur Linux haute disponibilité" of 2007.
+ */
 export const heartbeatEtchApache: Stack = withPeriodEdition(
   stackOf({
     name: 'heartbeat-etch-apache',
@@ -38,7 +40,8 @@ export const heartbeatEtchApache: Stack = withPeriodEdition(
 );
 
 function cluster(values: Settings): ClusterModel {
-  // The article has two versions of ha.cf: one uses a crossover cable, and the other the LAN (`cluster`) plus a serial line.
+  // The article has two versions of ha.cf: one uses a crossover cable, and the other the LAN (`cluster`) plus
+  // a serial line.
   const [network, nic] = hasSerialLine(values) ? ['cluster', layout.nic] : ['crossover', layout.crossoverNic];
   return {
     manager: heartbeat(values, {
@@ -83,7 +86,10 @@ function cluster(values: Settings): ClusterModel {
   };
 }
 
-/** Checks that the last takeover alert names the active server. Ignores the mails that heartbeat sends when it stops. */
+/**
+ * Checks that the last takeover alert names the active server. Ignores the mails that heartbeat sends when it
+ * stops.
+ */
 const alertArrived: HealthCheck = async (lab, { active: [server = 'no server'], signal }) => {
   const { mailHost, mailUser, mailbox } = layout;
   const [to, alert] = [`${mailUser}@${mailHost}`, `an alert about a takeover by ${server}`];

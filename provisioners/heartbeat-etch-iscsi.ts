@@ -35,7 +35,10 @@ const targetPart: Part = {
   },
 };
 
-/** NFS and iSCSI on DRBD over LVM, moved by heartbeat: "Building up a High-Available Server-environment" of 2007. */
+/**
+ * NFS and iSCSI on DRBD over LVM, moved by heartbeat: "Building up a High-Available Server-environment" of
+ * 2007.
+ */
 export const heartbeatEtchIscsi: Stack = withPeriodEdition(
   stackOf({
     name: 'heartbeat-etch-iscsi',
@@ -61,8 +64,8 @@ function cluster(values: Settings): ClusterModel {
     extraResourceCount: ha ? 1 : 0,
   });
   return {
-    // With iscsi.ha=off, clients wait until the failed server returns, so heartbeat's timers cannot predict the stall.
-    // `termsOf` keeps the timers in the stall budget, but hides them from the prediction.
+    // With iscsi.ha=off, clients wait until the failed server returns, so heartbeat's timers cannot predict
+    // the stall. `termsOf` keeps the timers in the stall budget, but hides them from the prediction.
     manager: ha
       ? manager
       : { ...manager, delays: (...args) => termsOf(manager.delays(...args)), timerSettings: [] },

@@ -28,8 +28,8 @@ const { vm, service: address, port } = layout;
 const diskImage = relativeToMount(guest.image, layout);
 
 /**
- * Seconds allowed from the start of the virtual machine to its first response: booting the kernel, fsck, and starting the web server. On
- * emulated nodes this took 15 to 19 s, and twice as long on a busy host.
+ * Seconds allowed from the start of the virtual machine to its first response: booting the kernel, fsck, and
+ * starting the web server. On emulated nodes this took 15 to 19 s, and twice as long on a busy host.
  */
 const bootSeconds = { emulated: 45, accelerated: 10 };
 
@@ -39,7 +39,10 @@ const skipFsckAdvice: Advice = {
   source: 'e2fsck(8), -f',
 };
 
-/** Checks that the virtual machine's file system was clean at boot. With `thorough`, also runs fsck on a copy of each replica. */
+/**
+ * Checks that the virtual machine's file system was clean at boot. With `thorough`, also runs fsck on a copy
+ * of each replica.
+ */
 const vmHealth: HealthCheck = async (lab, { thorough, active, signal = new AbortController().signal }) => {
   const failure = `the file system check of ${vm} failed`;
   const cleanAtBoot = `${vm} responds, and its file system was clean at boot`;
@@ -65,7 +68,10 @@ const vmHealth: HealthCheck = async (lab, { thorough, active, signal = new Abort
   return [atBoot, onDisks];
 };
 
-/** A virtual machine on DRBD, which heartbeat restarts on the other server. From the article "Redundante Servervirtualisierung" (2009). */
+/**
+ * A virtual machine on DRBD, which heartbeat restarts on the other server. From the article "Redundante
+ * Servervirtualisierung" (2009).
+ */
 export const heartbeatLennyVm: Stack = withPeriodEdition(
   stackOf({
     name: 'heartbeat-lenny-vm',
@@ -109,7 +115,8 @@ function vmService(values: Settings): ServiceModel {
     title: vm,
     tcpPort: port,
     path: '/', // The path of the URL that the clients ask for.
-    mustRunOnPreferred: flagSetting(values, 'autoFailback'), // If true, the cluster is healthy only while the first server is active.
+    // If true, the cluster is healthy only while the first server is active.
+    mustRunOnPreferred: flagSetting(values, 'autoFailback'),
     mountPoint: layout.mountPoint,
     parts: [
       mountPart(layout.mountPoint, layout.device),
@@ -124,7 +131,8 @@ function vmService(values: Settings): ServiceModel {
     ],
     packages: ['user-mode-linux', 'busybox-static'], // Each run records their versions.
     daemons: [],
-    // The phases of a start on the server `on`. The resource script announces the address before it boots the virtual machine.
+    // The phases of a start on the server `on`. The resource script announces the address before it boots the
+    // virtual machine.
     starts: (on) => [
       ...storagePhases(on, { nextResource: 'vm' }),
       // An event of either of these two kinds ends the phase.
@@ -145,7 +153,10 @@ function vmService(values: Settings): ServiceModel {
   };
 }
 
-/** Returns what the virtual machine adds to a stall's budget. With vm.autostart=off nothing boots it, and the run exceeds this budget. */
+/**
+ * Returns what the virtual machine adds to a stall's budget. With vm.autostart=off nothing boots it, and the
+ * run exceeds this budget.
+ */
 function vmTerms({ cause, emulated }: Takeover, values: Settings): Budget['terms'] {
   const machineKind = emulated ? 'emulated' : 'accelerated';
   const seconds = numberSetting(values, 'vm.stopSeconds');

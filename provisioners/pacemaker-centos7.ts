@@ -27,7 +27,10 @@ import { pacemaker } from './parts/pacemaker/manager.ts';
 import { detectMonitorBugCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
-/** The resync rate in MiB/s if none is configured, rounded down from the article's status output (1,720 K/sec). */
+/**
+ * The resync rate in MiB/s if none is configured, rounded down from the article's status output (1,720
+ * K/sec).
+ */
 const defaultResyncMib = 1.6;
 
 const stack = stackOf({
@@ -41,7 +44,10 @@ const stack = stackOf({
   plan: currentPlan,
   cluster,
 });
-/** On CentOS 7.2, the nfsserver agent's monitor starts the NFS daemons by mistake. This command checks the installed agent for that bug. */
+/**
+ * On CentOS 7.2, the nfsserver agent's monitor starts the NFS daemons by mistake. This command checks the
+ * installed agent for that bug.
+ */
 const monitorBugStatus = `[ ! -e ${layout.nfsserverAgent} ] || echo "monitor-of-nfsserver-agent $(${detectMonitorBugCommand(layout.nfsserverAgent)})"`;
 
 /** NFS on DRBD, managed by Pacemaker. Follows a 2016 article for CentOS 7. */
@@ -76,7 +82,8 @@ function cluster(values: Settings): ClusterModel {
       promotable: 'drbd-master',
       fences: fences(values),
       fenceDelays: () => [{ setting: 'fencing.delay', seconds: fencingDelaySeconds(values) }],
-      // The longest interval and timeout of any monitor. The monitor of the cloned NFS server is fixed at 30 s and 100 s.
+      // The longest interval and timeout of any monitor. The monitor of the cloned NFS server is fixed at
+      // 30 s and 100 s.
       monitors: {
         intervalSeconds: Math.max(
           30,
@@ -86,7 +93,8 @@ function cluster(values: Settings): ClusterModel {
         timeoutSeconds: Math.max(100, numberSetting(values, 'nfsserver.monitorTimeout')),
       },
       failureTimeouts: [numberSetting(values, 'failureTimeout')],
-      // Before a server can join, Pacemaker finishes the current transition, which waits for the start-delay of the monitors.
+      // Before a server can join, Pacemaker finishes the current transition, which waits for the start-delay
+      // of the monitors.
       joinDelaySeconds:
         numberSetting(values, 'drbd.monitorDelay') +
         numberSetting(values, 'nfsserver.monitorDelay') +
@@ -104,7 +112,10 @@ function cluster(values: Settings): ClusterModel {
   };
 }
 
-/** Returns the start phases in the order of the group. A cloned NFS server and cloned exports already run, so they have no phase. */
+/**
+ * Returns the start phases in the order of the group. A cloned NFS server and cloned exports already run, so
+ * they have no phase.
+ */
 function starts(on: string, values: Settings): PhaseMarker[] {
   const phaseOf: Record<string, PhaseName> = {
     fs: 'mount',
@@ -116,7 +127,8 @@ function starts(on: string, values: Settings): PhaseMarker[] {
   return [
     phase('promote', { on }),
     ...names.map((name) => {
-      // With portblock, clients reach the service only once `unblock` has opened the port, so the last phase lasts until then.
+      // With portblock, clients reach the service only once `unblock` has opened the port, so the last phase
+      // lasts until then.
       if (hasPortblock(values) && name === names.at(-1))
         return phase(name, { on, ends: [['resource-started', 'unblock']] });
       return name === 'serve'

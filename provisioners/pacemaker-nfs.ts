@@ -13,7 +13,10 @@ import { fences } from './parts/pacemaker/fencing.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
 import { mountCommand } from './parts/pacemaker/nfs-cluster.ts';
 
-/** NFS on DRBD, moved by Pacemaker, with fencing: what LINBIT, SUSE and Red Hat recommend. It follows no article. */
+/**
+ * NFS on DRBD, moved by Pacemaker, with fencing: what LINBIT, SUSE and Red Hat recommend. It follows no
+ * article.
+ */
 export const pacemakerNfs: Stack = stackOf({
   name: 'pacemaker-nfs',
   title: 'Highly available NFS with DRBD, Pacemaker and fencing, as experts recommend it',
@@ -45,7 +48,8 @@ function cluster(values: Settings): ClusterModel {
       promotable: 'drbd-master',
       fences: fences(values),
       fenceDelays: () => [{ setting: 'fencing.delay', seconds: numberSetting(values, 'fencing.delay') }],
-      // The longest monitor interval and timeout in pacemaker-nfs/resources.ts. They also cover ping's attempts and dampen time.
+      // The longest monitor interval and timeout in pacemaker-nfs/resources.ts. They also cover ping's
+      // attempts and dampen time.
       monitors: { intervalSeconds: 20, timeoutSeconds: 90 },
       failureTimeouts: [600],
       joinDelaySeconds: bootDelayOf(values),
@@ -62,7 +66,8 @@ function cluster(values: Settings): ClusterModel {
           phase('mount', { on }),
           phase('address', { on }),
           phase('serve', { on, ends: [['resource-started', 'nfsserver']] }),
-          // Clients reach the export only once `unblock` has opened the NFS port, so the phase lasts until then.
+          // Clients reach the export only once `unblock` has opened the NFS port, so the phase lasts until
+          // then.
           phase('export', { on, ends: [['resource-started', 'unblock']] }),
         ],
       },

@@ -5,7 +5,10 @@ import { repairDisk, writersRecover, moveService } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const withoutDiskMs = 10_000;
-/** Time allowed to reattach the disks and move the service. Without a move, the file system stays read-only after errors. */
+/**
+ * Time allowed to reattach the disks and move the service. Without a move, the file system stays read-only
+ * after errors.
+ */
 const repairMs = 60_000;
 
 export const bothDisksFail = usualScenario({
@@ -18,7 +21,10 @@ export const bothDisksFail = usualScenario({
     const { replication, moves } = stage.faultTargets();
     const activeDiskError = diskError(replication.backingDisk);
     const standbyDiskError = diskError(replication.backingDisk);
-    /** Returns true if the node is DRBD primary. If there are no DRBD events, assumes that the service has not moved. */
+    /**
+     * Returns true if the node is DRBD primary. If there are no DRBD events, assumes that the service has not
+     * moved.
+     */
     const isDrbdPrimary = (node: string): boolean => {
       const state = stage.state().servers[node];
       return state === undefined || Object.keys(state.replicas).length === 0
@@ -33,7 +39,8 @@ export const bothDisksFail = usualScenario({
         from: server,
         cause: 'none',
         outageMs: withoutDiskMs + repairMs,
-        // The shortest outage to expect is 0, because the repair may be quick, and clients may get errors instead of waiting.
+        // The shortest outage to expect is 0, because the repair may be quick, and clients may get errors
+        // instead of waiting.
         minOutageMs: 0,
       },
       async () => {
@@ -45,7 +52,8 @@ export const bothDisksFail = usualScenario({
         // Repair the standby's disk first: it failed last, so it has the newest data.
         await repairDisk(stage, standbyDiskError, standby);
         await repairDisk(stage, activeDiskError, server);
-        // Move the service only if its server is still primary: the cluster may have stopped the service or that server.
+        // Move the service only if its server is still primary: the cluster may have stopped the service or
+        // that server.
         from = primaries.find(isDrbdPrimary);
         await stage.redundant();
         if (from === undefined) await stage.settled();
@@ -60,7 +68,8 @@ export const bothDisksFail = usualScenario({
         await writersRecover(stage);
       },
     );
-    // Pacemaker fails back once `forget` has removed the constraint of the move. heartbeat needs an explicit takeover.
+    // Pacemaker fails back once `forget` has removed the constraint of the move. heartbeat needs an explicit
+    // takeover.
     if (from === server && stage.failsBack)
       await stage.window(
         { name: 'back', title: `${server} takes the service back`, from: standby, cause: 'planned' },

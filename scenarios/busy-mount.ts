@@ -20,7 +20,8 @@ export const busyMountScenario = usualScenario({
         await stage.runCommand(moves.standby(server));
         await stage.rest();
         await stage.heal(busy, server);
-        // Without fencing, Pacemaker does nothing more after a failed stop, until an operator clears the failure.
+        // Without fencing, Pacemaker does nothing more after a failed stop, until an operator clears the
+        // failure.
         if (stage.state().servers[server]?.failed === true && clearFailures !== undefined)
           await runWithRetries(stage, clearFailures(server)).catch(rethrowAsClusterFailure);
         await writersRecover(stage);
@@ -38,7 +39,8 @@ export const busyMountScenario = usualScenario({
         await stage.redundant();
         // Remove the constraint that the move has left behind.
         if (moves.forget !== undefined) await stage.runCommand(moves.forget(server));
-        // Move the service back by hand if needed, because heartbeat does not fail back after an operator's move.
+        // Move the service back by hand if needed, because heartbeat does not fail back after an operator's
+        // move.
         if ((await stage.settled()) !== server && stage.failsBack) {
           await stage.runCommand(moves.takeover(server, stage.peerOf(server)));
           await stage.serviceOn(server);

@@ -3,7 +3,10 @@ import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover, outlastDetection } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
-/** If the servers have a second path, such as heartbeat.media=eth+serial, they still receive each other's heartbeats during the cut. */
+/**
+ * If the servers have a second path, such as heartbeat.media=eth+serial, they still receive each other's
+ * heartbeats during the cut.
+ */
 export const clusterLinkCut = usualScenario({
   name: 'cluster-link-cut',
   title: 'The heartbeat network between the servers is cut, then restored',

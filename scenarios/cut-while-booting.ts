@@ -16,7 +16,8 @@ export const cutWhileBooting = usualScenario({
 
   async run(stage, server, standby) {
     const { networks, replication, bootAlone, clusterService: managerUnit } = stage.faultTargets();
-    // With more than two servers, cut off the standby rather than the active server, which thus keeps its quorum.
+    // With more than two servers, cut off the standby rather than the active server, which thus keeps its
+    // quorum.
     const isolated = stage.servers.length > 2 ? standby : server;
     const cut = partition({
       networks: [...new Set([...networks.heartbeat, networks.replication])],
@@ -51,7 +52,8 @@ export const cutWhileBooting = usualScenario({
         );
         await stage.observe(1000);
         await stage.inject(cut, isolated);
-        await stage.observe(2 * stage.detectionMs + bootAlone.waitMs); // `waitMs`: how long a lone server waits after its boot.
+        // `waitMs`: how long a lone server waits after its boot.
+        await stage.observe(2 * stage.detectionMs + bootAlone.waitMs);
         await stage.clientsWrite();
       },
     );

@@ -35,8 +35,8 @@ export const degradedBoot = usualScenario({
         await stage.inject(powerLoss, server);
         await stage.heal(powerLoss, server);
         if (fences) await stage.rest();
-        // If a cluster with fencing has not started the service, power the peer on now. Such a cluster may correctly wait
-        // forever, because it cannot know whether the peer is active.
+        // If a cluster with fencing has not started the service, power the peer on now. Such a cluster may
+        // correctly wait forever, because it cannot know whether the peer is active.
         isPeerOff = !fences || runningServers(stage.state(), isActive).length > 0;
         if (isPeerOff) await stage.serviceOn(server, { timeoutMs: aloneMs + stage.timeouts.failbackMs });
         else await stage.heal(peerPowerLoss, peer);

@@ -12,7 +12,8 @@ export const diskErrorScenario = usualScenario({
   async run(stage, server) {
     const { replication, clusterService } = stage.faultTargets();
     const broken = diskError(replication.backingDisk);
-    // Allow Pacemaker to move the service, because DRBD's resource agent makes it prefer a server that has a disk.
+    // Allow Pacemaker to move the service, because DRBD's resource agent makes it prefer a server that has a
+    // disk.
     const mayMove = clusterService === 'pacemaker';
     const expected = { cause: 'none', ...(mayMove && { mayMove }) } as const;
     let holder = server; // The server that currently runs the service.

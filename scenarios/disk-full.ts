@@ -11,7 +11,8 @@ export const diskFullScenario = usualScenario({
   question: 'What do clients see when the disk is full, and do they continue once there is space again?',
   unsuited: skippedWhere((_targets, { stack, settings }) => {
     const isTwin = stack.twin !== undefined;
-    // Skip twins unless they serve NFS or SMB, because other services may keep their data outside the replicated file system.
+    // Skip twins unless they serve NFS or SMB, because other services may keep their data outside the
+    // replicated file system.
     return isTwin && !['nfs-append', 'smb-append'].includes(stack.workload(settings).kind)
       ? 'lab can only fill the disk of a twin that serves NFS or SMB'
       : undefined;
@@ -22,7 +23,8 @@ export const diskFullScenario = usualScenario({
     return {
       fault: diskFull(mountPoint),
       forMs: outageMs,
-      // Expect any stall from 0 to `outageMs`, because clients that overwrite allocated blocks do not stall at all.
+      // Expect any stall from 0 to `outageMs`, because clients that overwrite allocated blocks do not stall
+      // at all.
       window: { name: 'full', title: `${mountPoint} of ${server} is full`, outageMs, minOutageMs: 0 },
     };
   }),

@@ -28,7 +28,8 @@ export const fenceDeviceFails = usualScenario({
     const repair = async (): Promise<void> => {
       for (const node of others) await stage.heal(broken, node);
     };
-    // Allow the takeover this much extra time: Pacemaker tries each device twice, each time for up to the level's `waitMs`.
+    // Allow the takeover this much extra time: Pacemaker tries each device twice, each time for up to the
+    // level's `waitMs`.
     const heldUpMs = 2 * (firstLevel?.waitMs ?? stage.detectionMs) + (secondLevel?.waitMs ?? brokenMs) + 5000;
     await stage.window(
       {

@@ -3,7 +3,10 @@ import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { serverReturns, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
-/** The test from the how-to articles: stop heartbeat on the first server, check the service, start heartbeat, check again. */
+/**
+ * The test from the how-to articles: stop heartbeat on the first server, check the service, start heartbeat,
+ * check again.
+ */
 export const gracefulStop = usualScenario({
   name: 'graceful-stop',
   title: 'The cluster manager of the active server is stopped, then started again',

@@ -30,7 +30,8 @@ export const oneLinkCut = usualScenario({
         async () => {
           await outlastDetection(stage, cut, server);
           await stage.heal(cut, server);
-          // Wait before the next cut, because the cluster manager needs a few good heartbeats before it uses this link again.
+          // Wait before the next cut, because the cluster manager needs a few good heartbeats before it uses
+          // this link again.
           await stage.observe(stage.detectionMs);
           await stage.redundant();
           await writersRecover(stage);

@@ -29,7 +29,8 @@ export const quorumDeviceLoss = usualScenario({
         await writersRecover(stage);
       },
     );
-    // With SBD, the survivor resets itself, and after its boot it waits for its peer for up to `bootAlone.waitMs`.
+    // With SBD, the survivor resets itself, and after its boot it waits for its peer for up to
+    // `bootAlone.waitMs`.
     const withoutQuorumMs = aloneMs + bootsMs + bootAlone.waitMs;
     await stage.window(
       {
@@ -42,7 +43,8 @@ export const quorumDeviceLoss = usualScenario({
       async () => {
         await stage.inject(powerLoss, server);
         await stage.observe(stage.detectionMs + aloneMs);
-        // Healing the quorum device is not enough: without quorum the survivor stops DRBD, which then waits for its peer.
+        // Healing the quorum device is not enough: without quorum the survivor stops DRBD, which then waits
+        // for its peer.
         await stage.heal(powerLoss, server);
         await stage.heal(devicePowerLoss, quorumDevice);
         await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + withoutQuorumMs });

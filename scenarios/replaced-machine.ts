@@ -6,7 +6,10 @@ import { usualScenario } from './parts/usual-checks.ts';
 const powerLoss = powerOff();
 const markerFile = '/run/lab-replaced';
 
-/** This unit simulates a new machine: at the next boot it deletes the state of the cluster software, but keeps the configuration files. */
+/**
+ * This unit simulates a new machine: at the next boot it deletes the state of the cluster software, but keeps
+ * the configuration files.
+ */
 const wipeStateUnit = `[Unit]
 Before=drbd.service heartbeat.service corosync.service pacemaker.service
 [Service]

@@ -14,7 +14,8 @@ export const slowDiskScenario = scenarioWithoutTakeover({
   run: duringFault((server, stage) => ({
     fault: slowDisk(stage.faultTargets().replication.backingDisk, latencyMs),
     forMs,
-    // Expect a stall between `minOutageMs` and `outageMs`. One write needs many disk requests: data, journal, metadata and flushes.
+    // Expect a stall between `minOutageMs` and `outageMs`. One write needs many disk requests: data, journal,
+    // metadata and flushes.
     window: {
       name: 'slow',
       title: `the disk of ${server} is slow`,

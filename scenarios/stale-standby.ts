@@ -56,8 +56,8 @@ export const staleStandby = usualScenario({
 });
 
 /**
- * Starts the service as an operator would, if heartbeat has given up. heartbeat does not retry after DRBD has refused to promote an
- * outdated replica, so without automatic failback the service would stay down.
+ * Starts the service as an operator would, if heartbeat has given up. heartbeat does not retry after DRBD has
+ * refused to promote an outdated replica, so without automatic failback the service would stay down.
  */
 async function restartAbandonedService(stage: Stage, server: string): Promise<void> {
   const { clusterService, moves } = stage.faultTargets();

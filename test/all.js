@@ -1,9 +1,9 @@
-// `npm test`: installs what is missing, then runs the checks, the unit tests, a failover, a hunt and a twin on real virtual machines.
-// `npm test -- --ci` adds the installed package, Vagrant, VirtualBox, Wine and the other suites on machines.
-// `npm test -- --complete` is the same, with the tests marked "[long]". The speed of the host never changes which tests run.
-// `npm test -- --unit [files]` runs only unit tests. On Windows and macOS, suites that need Linux are named and not run.
-// Suites run side by side, and each prints when it has ended. The output ends with the failures, the time of each suite,
-// and the line "N passed, N failed".
+// `npm test`: installs what is missing, then runs the checks, the unit tests, a failover, a hunt and a twin
+// on real virtual machines. `npm test -- --ci` adds the installed package, Vagrant, VirtualBox, Wine and the
+// other suites on machines. `npm test -- --complete` is the same, with the tests marked "[long]". The speed
+// of the host never changes which tests run. `npm test -- --unit [files]` runs only unit tests. On Windows
+// and macOS, suites that need Linux are named and not run. Suites run side by side, and each prints when it
+// has ended. The output ends with the failures, the time of each suite, and the line "N passed, N failed".
 import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
@@ -27,12 +27,18 @@ let failed = 0;
 /** Repeated at the end, because CI systems show only the end of a long log. */
 const failures = [];
 const headings = [];
-/** The temporary folder of all suites. A cluster in virtual time ends when its folder is gone, so none outlives a stopped run. */
+/**
+ * The temporary folder of all suites. A cluster in virtual time ends when its folder is gone, so none
+ * outlives a stopped run.
+ */
 const { folder: scratch, remove } = sweptFolder(join(tmpdir(), 'lab'));
 // Some tests, and apt, run as other users.
 chmodSync(scratch, 0o1777);
 
-/** Runs a program, and shows its output when it has ended or this one is stopped. @returns its status and output */
+/**
+ * Runs a program, and shows its output when it has ended or this one is stopped.
+ * @returns its status and output
+ */
 function run(title, [program, ...args]) {
   const startedMs = performance.now();
   return new Promise((resolve) => {
@@ -105,8 +111,9 @@ const windows = [
 const withAllSuites = (...suites) => (hasAllSuites ? suites : []);
 
 /**
- * The suites that lend their clusters come first, then the longest, so that all lanes end at about the same time. VirtualBox follows
- * the clock of the host, so it runs beside a single cluster. `failover` has the sixth stack.
+ * The suites that lend their clusters come first, then the longest, so that all lanes end at about the same
+ * time. VirtualBox follows the clock of the host, so it runs beside a single cluster. `failover` has the
+ * sixth stack.
  */
 const linuxSuites = () => [
   ...withAllSuites(['VirtualBox, without Linux guests', script('virtualbox/run.ts', ...matching())]),

@@ -1,4 +1,5 @@
-// `npm run check`: all tests and checks that need no virtual machines. Unlike `npm test`, it installs nothing.
+// `npm run check`: all tests and checks that need no virtual machines. Unlike `npm test`, it installs
+// nothing.
 import { spawn } from 'node:child_process';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';

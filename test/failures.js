@@ -1,6 +1,7 @@
 /**
- * Returns Mocha's list of failures without stack frames, or else the last lines. A long failure loses its middle, because its first lines
- * name the test, and the output of a command that it quotes ends with the error.
+ * Returns Mocha's list of failures without stack frames, or else the last lines. A long failure loses its
+ * middle, because its first lines name the test, and the output of a command that it quotes ends with the
+ * error.
  * @param {string} output of a suite
  */
 export function failuresIn(output) {

@@ -1,4 +1,5 @@
-// Provisioning takes longer than most tests, so the suites of `npm test` hand their frozen clusters on. Alone, each builds its own.
+// Provisioning takes longer than most tests, so the suites of `npm test` hand their frozen clusters on.
+// Alone, each builds its own.
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,7 +7,10 @@ import { copyFrozen } from '../lab/campaigns/workers/copies.ts';
 
 const shelf = process.env['LAB_TEST_FROZEN'];
 
-/** The cluster whose runs are quickest. It has the name that a night gives it, so that the test of nights can use it, too. */
+/**
+ * The cluster whose runs are quickest. It has the name that a night gives it, so that the test of nights can
+ * use it, too.
+ */
 export const quickCluster = {
   name: 'night-heartbeat-sarge',
   stack: 'heartbeat-sarge',

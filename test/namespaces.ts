@@ -8,8 +8,9 @@ const project = join(import.meta.dirname, '..');
 const endings = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * Runs a script of the tests once more, as `script --inside <folder> args...`, in mount and process namespaces of its own, with
- * which all that it starts ends. The folder is made for it, and is removed at the end, even after kill -9.
+ * Runs a script of the tests once more, as `script --inside <folder> args...`, in mount and process
+ * namespaces of its own, with which all that it starts ends. The folder is made for it, and is removed at the
+ * end, even after kill -9.
  * @returns the script's exit status
  */
 export async function insideNamespaces(

@@ -41,7 +41,8 @@ export const keepalivedNeeds = needs({ keepalived: 'keepalived', ip: 'iproute2',
 export const wineNeeds = needs({
   wine: 'wine',
   '/usr/lib/wine/wine64': 'wine64',
-  // Without it, a program now and then dies at its start, because Linux has put its heap at an address that Wine needs.
+  // Without it, a program now and then dies at its start, because Linux has put its heap at an address that
+  // Wine needs.
   '/usr/lib/wine/wine64-preloader': 'wine64-preloader',
   'x86_64-w64-mingw32-gcc': 'gcc-mingw-w64-x86-64-win32',
 });

@@ -16,7 +16,8 @@ const portable = [
 const except = ['results/store', 'stack/plans'];
 
 /**
- * Returns the arguments with which Node runs the unit tests that apply to this host, and the parts that do not.
+ * Returns the arguments with which Node runs the unit tests that apply to this host, and the parts that do
+ * not.
  * @param {string} folder the project's
  * @param {string[]} files to run instead
  */

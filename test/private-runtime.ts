@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { runtimeRoot } from '../lab/providers/qemu/paths.ts';
 
 /**
- * Makes a folder the place of all runtime folders of this process and its children, so that no test ends a lab of whoever runs it.
+ * Makes a folder the place of all runtime folders of this process and its children, so that no test ends a
+ * lab of whoever runs it.
  * @throws Error when the path is too long for sockets: lab would take /tmp then, where that person's labs are
  */
 export function usePrivateRuntime(folder: string): void {
@@ -22,7 +23,10 @@ export function newPrivateRuntime(): string {
   return folder;
 }
 
-/** A private runtime folder for a suite with a work folder; a suite that is only listed, by a test, has that test's. */
+/**
+ * A private runtime folder for a suite with a work folder; a suite that is only listed, by a test, has that
+ * test's.
+ */
 export function privateRuntimeIn(folder: string): string {
   if (process.env['LAB_TEST_FOLDER'] !== undefined) return newPrivateRuntime();
   const own = join(folder, 'run');

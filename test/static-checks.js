@@ -28,8 +28,8 @@ const lanesOf = (cached) =>
   cached ? [[types, cachedLint], [format('--cache')]] : [[lint], [types, format()]];
 
 /**
- * ESLint's cache ignores that a change of types can cause errors in unchanged files. So each cache belongs to a hash of all type
- * declarations (tsconfig.json, outDir); caches of other declarations are removed.
+ * ESLint's cache ignores that a change of types can cause errors in unchanged files. So each cache belongs to
+ * a hash of all type declarations (tsconfig.json, outDir); caches of other declarations are removed.
  * @returns {string} path of the cache
  */
 export function lintCacheFor(folder) {
@@ -57,7 +57,8 @@ function filesBelow(folder) {
 }
 
 /**
- * Runs all checks, also after a failure, and prints the output of each when it ends. In the background, they have the lowest priority.
+ * Runs all checks, also after a failure, and prints the output of each when it ends. In the background, they
+ * have the lowest priority.
  * @returns how many passed and failed
  */
 export async function staticChecks(

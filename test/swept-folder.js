@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 
 /**
- * Waits for the end of its input, then removes a folder. Programs that were killed may write there for an instant longer, so it
- * tries for 10 s.
+ * Waits for the end of its input, then removes a folder. Programs that were killed may write there for an
+ * instant longer, so it tries for 10 s.
  */
 const sweep = 'cat; for try in $(seq 50); do rm -rf --one-file-system "$1" && exit; sleep 0.2; done';
 /** The same without a shell and GNU's rm. */

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { usePrivateRuntime } from './private-runtime.ts';
 
 /**
- * Every temporary folder of a mocha run lies in one folder, which goes when the run ends, however that comes about; one that was
- * killed (kill -9) leaves it to the next run. Its workers (--parallel) inherit it.
+ * Every temporary folder of a mocha run lies in one folder, which goes when the run ends, however that comes
+ * about; one that was killed (kill -9) leaves it to the next run. Its workers (--parallel) inherit it.
  */
 const marker = 'LAB_TEST_FOLDER';
 

@@ -5,7 +5,10 @@ import { RunRecord } from '../../lab/results/record.ts';
 import { lab, withWorkFolder } from '../labs.ts';
 import { fileOf, readSeries, writeSeries, type Series, type SmallRecord } from './series.ts';
 
-/** Returns the kept records of a series, and measures it first if there are none. Its stack may be a twin of the tests. */
+/**
+ * Returns the kept records of a series, and measures it first if there are none. Its stack may be a twin of
+ * the tests.
+ */
 export async function recordsOf(series: Series, { once = false } = {}): Promise<SmallRecord[]> {
   const { stack, scenario, set } = series;
   const orElse = (path: string, name: string): string =>

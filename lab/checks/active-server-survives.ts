@@ -1,12 +1,15 @@
 import type { Check } from '../check.ts';
 
-/** Checks that the active server wins the fencing race after a partition: the standby is fenced, and the active server is not. */
+/**
+ * Checks that the active server wins the fencing race after a partition: the standby is fenced, and the
+ * active server is not.
+ */
 export const activeServerSurvives: Check = {
   name: 'active-server-survives',
   judge({ tenures: periods, events, faults }) {
     const primaries = periods.filter(({ of }) => of === 'replica').sort((a, b) => a.fromMs - b.fromMs);
-    // Both servers may be primary. So the target of the first fault counts as the active server, if it had become primary by then.
-    // Otherwise, the earliest primary counts.
+    // Both servers may be primary. So the target of the first fault counts as the active server, if it had
+    // become primary by then. Otherwise, the earliest primary counts.
     const active =
       primaries.find(
         ({ node, fromMs }) => node === faults[0]?.node && fromMs <= (faults[0].injectedMs ?? 0),

@@ -1,6 +1,9 @@
 import type { Check } from '../check.ts';
 
-/** Checks that the cluster settled after the scenario, and did not move the service while no writer was running to measure the stall. */
+/**
+ * Checks that the cluster settled after the scenario, and did not move the service while no writer was
+ * running to measure the stall.
+ */
 export const cameToRest: Check = {
   name: 'came-to-rest',
   judge({ events }) {

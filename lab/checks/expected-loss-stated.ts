@@ -3,8 +3,8 @@ import { independentReads } from '../results/clients/missing-writes.ts';
 import type { ClientResult } from '../results/record.ts';
 
 /**
- * After a split brain, one side's data is discarded, and acknowledged writes with it. This check passes if the lost writes were
- * counted and all readers agree about them, however many there are.
+ * After a split brain, one side's data is discarded, and acknowledged writes with it. This check passes if
+ * the lost writes were counted and all readers agree about them, however many there are.
  */
 export const expectedLossStated: Check = {
   name: 'expected-loss-stated',

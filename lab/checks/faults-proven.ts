@@ -1,7 +1,10 @@
 import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import type { FaultResult } from '../results/record.ts';
 
-/** Checks that every fault took effect and was healed. Without evidence of an effect, the verdict is `unknown`. */
+/**
+ * Checks that every fault took effect and was healed. Without evidence of an effect, the verdict is
+ * `unknown`.
+ */
 export const faultsProven: Check = {
   name: 'faults-proven',
   judge({ faults }) {

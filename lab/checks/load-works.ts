@@ -3,7 +3,10 @@ import { isInCall, throughputOf } from '../results/clients/applications.ts';
 import { count } from '../util/text/counted.ts';
 import { judgeCalls } from './parts/judge-calls.ts';
 
-/** Checks that no call of the background load failed, except for lack of space on a disk that the scenario filled. The message includes the throughput. */
+/**
+ * Checks that no call of the background load failed, except for lack of space on a disk that the scenario
+ * filled. The message includes the throughput.
+ */
 export const loadWorks: Check = {
   name: 'load-works',
   judge(record) {

@@ -1,7 +1,10 @@
 import type { Check } from '../check.ts';
 import { hasUntestedLocks } from '../results/clients/lock-wait.ts';
 
-/** Checks that the client that locked a file kept its lock for the whole run, and that no other client obtained it. */
+/**
+ * Checks that the client that locked a file kept its lock for the whole run, and that no other client
+ * obtained it.
+ */
 export const locksKept: Check = {
   name: 'locks-kept',
   judge({ locks, settings, clients }) {

@@ -6,32 +6,48 @@ import { groupBy } from '../util/group-by.ts';
 /** The largest acceptable uncertainty of a clock, given that phases are reported in tenths of a second. */
 const clockLimitMs = 50;
 /**
- * The fraction of the writes before the first fault that may start more than one write interval late. Some always do on an
- * emulated machine, where a typical write takes nearly a whole interval.
+ * The fraction of the writes before the first fault that may start more than one write interval late. Some
+ * always do on an emulated machine, where a typical write takes nearly a whole interval.
  */
 const lateShareLimit = 0.25;
 /** No write may start later than this, because the delay would then be measured as a stall. */
 const latenessLimitMs = 1000;
 const minWrites = 10;
-/** The longest a machine may go without CPU time, in a stall or before the first fault. More would be blamed on the cluster. */
+/**
+ * The longest a machine may go without CPU time, in a stall or before the first fault. More would be blamed
+ * on the cluster.
+ */
 const standstillLimitMs = 1000;
-/** No machine may wait for CPU time for more than this share of a stall. A wait below `standstillLimitMs` is always allowed. */
+/**
+ * No machine may wait for CPU time for more than this share of a stall. A wait below `standstillLimitMs` is
+ * always allowed.
+ */
 const starvedShareLimit = 0.1;
-/** The limit for steal time (CPU time that a hypervisor withholds from this host) in any few seconds of a stall, from 0 to 1. */
+/**
+ * The limit for steal time (CPU time that a hypervisor withholds from this host) in any few seconds of a
+ * stall, from 0 to 1.
+ */
 const stealInStallLimit = 0.25;
-/** The share of CPU time that other programs may use during a stall, unless the host's idle share is at least `idleEnough`. */
+/**
+ * The share of CPU time that other programs may use during a stall, unless the host's idle share is at least
+ * `idleEnough`.
+ */
 const othersInStallLimit = 0.25;
 const idleEnough = 0.05;
 /** Share of CPU time that a hypervisor may withhold from this host in the whole run, in percent. */
 const stealLimitPercent = 10;
 
-/** Returns `unknown` if the host was overloaded, a clock was inaccurate, or a writer fell behind before the first fault. */
+/**
+ * Returns `unknown` if the host was overloaded, a clock was inaccurate, or a writer fell behind before the
+ * first fault.
+ */
 export const measurementSound: Check = {
   name: 'measurement-sound',
   judge(record) {
     if (record.clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
     const firstFaultMs = firstDisturbance(record);
-    // Ignore writes that were due while the writers were starting up, i.e. before `schedule-kept`. Older records lack this event.
+    // Ignore writes that were due while the writers were starting up, i.e. before `schedule-kept`. Older
+    // records lack this event.
     const started = record.events.find(({ source, kind }) => source === 'lab' && kind === 'schedule-kept');
     return combineJudgements([
       judgeHost(record),
@@ -56,7 +72,8 @@ function judgeHost({ host }: RunRecord): Judgement {
 /** Checks that the machines got enough CPU time before the first fault and during the stalls. */
 function judgeLoad({ load, windows }: RunRecord, firstFaultMs: number): Judgement[] {
   if (load === null) return [];
-  // Check the main service's slowest client (`worst`), and all clients of other services, whose stalls have a `budget` field.
+  // Check the main service's slowest client (`worst`), and all clients of other services, whose stalls have a
+  // `budget` field.
   const stalls = windows.flatMap(({ name, worst, stalls: all }) =>
     all
       .filter(({ client, budget }) => client === worst || budget !== undefined)
@@ -87,7 +104,10 @@ interface Period {
   toMs: number;
 }
 
-/** Returns how much of a delay falls within a period. A watchdog process reports the delay when it wakes up late, at `atMs`. */
+/**
+ * Returns how much of a delay falls within a period. A watchdog process reports the delay when it wakes up
+ * late, at `atMs`.
+ */
 function delayWithin({ atMs, lateMs }: Load['late'][number], { fromMs, toMs }: Period): number {
   return Math.max(0, Math.min(atMs, toMs) - Math.max(atMs - lateMs, fromMs));
 }

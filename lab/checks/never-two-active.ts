@@ -17,8 +17,8 @@ const resources = {
 const kinds = ['address', 'announcement', 'service', 'replica'] as const;
 
 /**
- * Fails if two servers hold the service address, announce it, serve clients or are DRBD primary at the same time. A server stops
- * counting once it is fenced, or `lab` has confirmed from outside that it is down.
+ * Fails if two servers hold the service address, announce it, serve clients or are DRBD primary at the same
+ * time. A server stops counting once it is fenced, or `lab` has confirmed from outside that it is down.
  */
 export const neverTwoActive: Check = {
   name: 'never-two-active',
@@ -61,7 +61,9 @@ function nameOf({ of: kind, subject }: Pick<HoldingPeriod, 'of' | 'subject'>): s
   return resources[kind].noun + (subject === undefined ? '' : ` ${subject}`);
 }
 
-/** Lists the successive holders of each address or replica, e.g. `nfs01, then nfs02 held the service address`. */
+/**
+ * Lists the successive holders of each address or replica, e.g. `nfs01, then nfs02 held the service address`.
+ */
 function holdersOf(kind: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): string[] {
   const held = periods.filter((period) => period.of === kind);
   if (held.length === 0) return [`it was not recorded who ${resources[kind].verb} ${resources[kind].noun}`];

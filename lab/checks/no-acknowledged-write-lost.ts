@@ -8,7 +8,10 @@ import {
 import type { ClientResult, ReadBack } from '../results/record.ts';
 import { groupBy } from '../util/group-by.ts';
 
-/** Checks that every acknowledged write was intact wherever it was read back: by other clients, or from the replicas. */
+/**
+ * Checks that every acknowledged write was intact wherever it was read back: by other clients, or from the
+ * replicas.
+ */
 export const noAcknowledgedWriteLost: Check = {
   name: 'no-acknowledged-write-lost',
   judge(record) {
@@ -26,7 +29,8 @@ export const noAcknowledgedWriteLost: Check = {
 
 function judgeClient(client: ClientResult): Judgement {
   const { name, acknowledged } = client;
-  // `cutOff` marks a replica that is known to be out of date. Writes that are missing only there do not count as lost.
+  // `cutOff` marks a replica that is known to be out of date. Writes that are missing only there do not count
+  // as lost.
   const incomplete = client.readBacks.filter((each) => each.cutOff !== true && each.lost + each.damaged > 0);
   const failure = (found: string): Judgement => ({
     verdict: 'fail',

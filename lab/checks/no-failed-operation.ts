@@ -4,8 +4,9 @@ import type { ClientResult, RunRecord } from '../results/record.ts';
 import { sumByName } from '../util/statistics.ts';
 
 /**
- * Fails if a write to a file system or disk returned an error, which most programs do not survive. Ignores ENOSPC if the scenario
- * filled the disk. Also ignores failed HTTP requests and lost database connections, which count as part of the outage.
+ * Fails if a write to a file system or disk returned an error, which most programs do not survive. Ignores
+ * ENOSPC if the scenario filled the disk. Also ignores failed HTTP requests and lost database connections,
+ * which count as part of the outage.
  */
 export const noFailedOperation: Check = {
   name: 'no-failed-operation',

@@ -1,7 +1,9 @@
 import type { Check } from '../check.ts';
 import { problemsOf, toleratedProblemsOf } from '../results/cluster/health.ts';
 
-/** Checks that the cluster is healthy again at the end of the run, so that it would survive the next fault. */
+/**
+ * Checks that the cluster is healthy again at the end of the run, so that it would survive the next fault.
+ */
 export const redundancyRestored: Check = {
   name: 'redundancy-restored',
   judge({ final }) {

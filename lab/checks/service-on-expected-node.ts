@@ -4,7 +4,9 @@ import { runOf } from '../explain/evidence/run.ts';
 import { happeningsOf } from '../explain/story/happenings.ts';
 import { isTrouble } from '../explain/story/story-line.ts';
 
-/** Checks that the service ends up on the server that the scenario and the settings predict, and only there. */
+/**
+ * Checks that the service ends up on the server that the scenario and the settings predict, and only there.
+ */
 export const serviceOnExpectedNode: Check = {
   name: 'service-on-expected-node',
   judge(record) {
@@ -22,9 +24,11 @@ export const serviceOnExpectedNode: Check = {
 };
 
 /**
- * Returns `unknown` if a fenced server rebooted and resumed the service itself, because no takeover was tested. Exceptions:
+ * Returns `unknown` if a fenced server rebooted and resumed the service itself, because no takeover was
+ * tested. Exceptions:
  * - a power cut, after which the server stays down until the scenario powers it on;
- * - several different faults, which may leave no server able to take over. `fence-device` is not counted: it just adds a delay.
+ * - several different faults, which may leave no server able to take over. `fence-device` is not counted: it
+ *   just adds a delay.
  */
 function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord): Judgement | undefined {
   const [first, ...more] = faults.filter(({ name }) => name !== 'fence-device');
@@ -46,9 +50,13 @@ function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord
   };
 }
 
-/** Returns a "did not take over" message if the server never held the service address. Becoming DRBD primary is not enough. */
+/**
+ * Returns a "did not take over" message if the server never held the service address. Becoming DRBD primary
+ * is not enough.
+ */
 function missedTakeover(server: string, record: RunRecord): string | undefined {
-  const servingPeriods = record.tenures.filter(({ of }) => of !== 'replica'); // `tenures`: who held what, and when.
+  // `tenures`: who held what, and when.
+  const servingPeriods = record.tenures.filter(({ of }) => of !== 'replica');
   if (servingPeriods.length === 0 || servingPeriods.some(({ node }) => node === server)) return undefined;
   const firstTrouble = happeningsOf(runOf(record)).find(isTrouble);
   return `${server} did not take over${firstTrouble === undefined ? '' : `: ${firstTrouble.text}`}`;

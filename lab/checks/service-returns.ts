@@ -6,8 +6,9 @@ import { loopUntilRepair } from '../results/state/loop-at-repair.ts';
 import { takenDownByCluster } from '../results/state/owed-service.ts';
 
 /**
- * Fails if the service was still down, or kept restarting, when lab began its final repair, although a server had current data and no
- * fault. A fault of its fence device does not count, because a second fencing level would have helped.
+ * Fails if the service was still down, or kept restarting, when lab began its final repair, although a server
+ * had current data and no fault. A fault of its fence device does not count, because a second fencing level
+ * would have helped.
  */
 export const serviceReturns: Check = {
   name: 'service-returns',

@@ -1,7 +1,10 @@
 import type { Check } from '../check.ts';
 import { movesOf } from '../results/cluster/overlaps.ts';
 
-/** Checks that no other server took over. The final state cannot show that, because a failback may have undone the takeover. */
+/**
+ * Checks that no other server took over. The final state cannot show that, because a failback may have undone
+ * the takeover.
+ */
 export const serviceStays: Check = {
   name: 'service-stays',
   judge({ tenures }) {

@@ -7,8 +7,9 @@ import { secondsWithoutSafeServer } from '../results/state/owed-service.ts';
 import { becauseIn } from '../explain/outages.ts';
 
 /**
- * Fails if a stall exceeds the user's limit (--max-stall), not counting the time in which no server could have served safely.
- * Passes without such a limit, because no budget can be calculated for an arbitrary sequence of faults.
+ * Fails if a stall exceeds the user's limit (--max-stall), not counting the time in which no server could
+ * have served safely. Passes without such a limit, because no budget can be calculated for an arbitrary
+ * sequence of faults.
  */
 export const stallWhenOwed: Check = {
   name: 'stall-when-owed',
@@ -19,7 +20,8 @@ export const stallWhenOwed: Check = {
     if (limit === undefined && endless)
       return { verdict: 'unknown', message: `${endless.client} was still blocked when the writers stopped` };
     if (limit === undefined) return { verdict: 'pass', message: 'no limit was set with --max-stall' };
-    // A window lists only the longest stall of each client. That one may be unavoidable, so check the shorter ones too.
+    // A window lists only the longest stall of each client. That one may be unavoidable, so check the shorter
+    // ones too.
     const all = [...record.windows.flatMap(({ stalls }) => stalls), ...gapsOfRun(record)];
     const owed = all.map((gap) => ({
       ...gap,

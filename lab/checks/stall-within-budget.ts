@@ -8,7 +8,9 @@ import {
 import { becauseIn } from '../explain/outages.ts';
 import { highest } from '../results/figures.ts';
 
-/** Fails if a stall exceeds the budget of its window, or if a client stalls noticeably outside all windows. */
+/**
+ * Fails if a stall exceeds the budget of its window, or if a client stalls noticeably outside all windows.
+ */
 export const stallWithinBudget: Check = {
   name: 'stall-within-budget',
   judge(record) {
@@ -44,7 +46,8 @@ function judgeWindow(window: Window, record: RunRecord, outside: readonly Outsid
 
   const excessOf = (stall: Window['stalls'][number]): number =>
     stall.seconds - (stall.budget ?? budget).seconds;
-  // A stall also fails if it outlasted the window (`open`). Report only the client that is furthest over its budget.
+  // A stall also fails if it outlasted the window (`open`). Report only the client that is furthest over its
+  // budget.
   const failing = stalls.filter((stall) => excessOf(stall) > 0 || stall.open);
   const stall = highest(failing, excessOf);
   if (stall !== undefined) {

@@ -2,7 +2,10 @@ import type { Check } from '../check.ts';
 import { splitsOf } from '../results/cluster/overlaps.ts';
 import { highest, inSeconds } from '../results/figures.ts';
 
-/** Checks that a scenario that is meant to cause a split brain did cause one. Otherwise the run says nothing about the recovery. */
+/**
+ * Checks that a scenario that is meant to cause a split brain did cause one. Otherwise the run says nothing
+ * about the recovery.
+ */
 export const twoActiveSeen: Check = {
   name: 'two-active-seen',
   judge({ tenures, events }) {

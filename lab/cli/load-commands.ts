@@ -25,7 +25,10 @@ export const knownCommands = Object.values(commandGroups).flatMap((summaries) =>
 
 const optionsWithValue = new Set(['--name', '--provider', '--time']);
 
-/** Returns the command to load: the first operand, or the one after `help`. Undefined if there is none, as in `lab --help`. */
+/**
+ * Returns the command to load: the first operand, or the one after `help`. Undefined if there is none, as in
+ * `lab --help`.
+ */
 export function commandNameOf(argv: readonly string[]): string | undefined {
   const operands = argv.filter(
     (argument, i) => !argument.startsWith('-') && !optionsWithValue.has(argv[i - 1] ?? ''),

@@ -20,7 +20,8 @@ export async function main(argv: readonly string[]): Promise<never> {
     stderr: process.stderr,
     signal: interruption.signal,
   });
-  // Writes to a pipe are asynchronous in Node.js, so wait for them; exiting at once would truncate the output.
+  // Writes to a pipe are asynchronous in Node.js, so wait for them; exiting at once would truncate the
+  // output.
   const flushed = [process.stdout, process.stderr].map(
     (stream) => new Promise((done) => stream.write('', done)),
   );
@@ -119,7 +120,10 @@ function listenForInterrupts(): AbortController {
   return controller;
 }
 
-/** Ignores EPIPE, so that a command finishes normally if its output is closed early, as in `lab list | head -1`. */
+/**
+ * Ignores EPIPE, so that a command finishes normally if its output is closed early, as in
+ * `lab list | head -1`.
+ */
 function ignoreBrokenPipes(): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {

@@ -94,7 +94,10 @@ export const keepFailedOption = new Option(
 
 export const defaultOut = 'lab-results';
 
-/** A variant of --out without a default value, for commands that can also take the folder from their configuration file. */
+/**
+ * A variant of --out without a default value, for commands that can also take the folder from their
+ * configuration file.
+ */
 export const configuredOutOption = new Option(
   '--out <dir>',
   `results directory (default: ${defaultOut})`,
@@ -166,7 +169,10 @@ export function repeatOf(text = '1'): number {
   return countOf('--repeat', text, 1, 1000);
 }
 
-/** Returns the seed for the random delay of the first fault. Without --seed, repeats get a random seed and a single run gets no delay. */
+/**
+ * Returns the seed for the random delay of the first fault. Without --seed, repeats get a random seed and a
+ * single run gets no delay.
+ */
 export function seedOf(text: string | undefined, repeat: number): number | undefined {
   if (text === undefined) return repeat === 1 ? undefined : randomInt(2 ** 32);
   return countOf('--seed', text, 0);

@@ -6,12 +6,18 @@ import type { CliContext, GlobalOptions, OutputStream } from './program.ts';
 import { jsonEscape } from '../../reports/shared/html.ts';
 import type { Layout, Paint } from '../../reports/shared/terminal-text.ts';
 
-/** Prints a result on stdout, with terminal escape sequences made harmless. Use `printNote` for notes and errors. */
+/**
+ * Prints a result on stdout, with terminal escape sequences made harmless. Use `printNote` for notes and
+ * errors.
+ */
 export function print(context: CliContext, text: string): void {
   context.stdout.write(withNewline(printableLines(text)));
 }
 
-/** Like `print`, but keeps colour codes. Use it only for text from a report or `painter`, with untrusted parts already sanitised. */
+/**
+ * Like `print`, but keeps colour codes. Use it only for text from a report or `painter`, with untrusted parts
+ * already sanitised.
+ */
 export function printColoured(context: CliContext, text: string): void {
   const safe = text
     .split(/(\u001b\[[\d;]*m)/)
@@ -24,7 +30,10 @@ function withNewline(text: string): string {
   return text.endsWith('\n') ? text : `${text}\n`;
 }
 
-/** Prints JSON. Control characters are written as JSON escapes, so they cannot affect the terminal but parse the same. */
+/**
+ * Prints JSON. Control characters are written as JSON escapes, so they cannot affect the terminal but parse
+ * the same.
+ */
 export function printJson(context: CliContext, value: unknown): void {
   const text = JSON.stringify(value, null, 2).replace(/[\u007f-\u009f\p{Bidi_Control}]/gu, jsonEscape);
   context.stdout.write(`${text}\n`);

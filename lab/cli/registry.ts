@@ -120,7 +120,10 @@ interface ProviderEntry {
   open: (options: ProviderOptions) => Promise<Provider>;
 }
 
-/** The options of all providers combined. Each ignores what it does not need, e.g. QEMU ignores the Vagrant boxes. */
+/**
+ * The options of all providers combined. Each ignores what it does not need, e.g. QEMU ignores the Vagrant
+ * boxes.
+ */
 export type ProviderOptions = BoxProviderOptions & WantedMachines;
 
 /** Each provider is loaded when it is first used, so that other commands start faster. */
@@ -152,7 +155,10 @@ export function scenarioNamed(name: string): Scenario {
   return named('scenario', name, scenarios);
 }
 
-/** @throws UsageError if the provider is unknown, or if virtual time is requested and the provider does not support it */
+/**
+ * @throws UsageError if the provider is unknown, or if virtual time is requested and the provider does not
+ *   support it
+ */
 export async function openProvider(name: string, options: ProviderOptions): Promise<Provider> {
   const provider = named('provider', name, providers);
   if (options.time === 'virtual' && provider.name !== 'qemu')

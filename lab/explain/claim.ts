@@ -9,9 +9,11 @@ export const strengths = [
   'proven',
   // The software says so: an exit reason, "giving up", a refused promotion.
   'stated',
-  // lab saw it: an action that ran for the whole time, a server without power, a timer whose length fits the wait.
+  // lab saw it: an action that ran for the whole time, a server without power, a timer whose length fits the
+  // wait.
   'seen',
-  // Something that the service needs differs from the healthy cluster: an inspection shows it, or lab broke it.
+  // Something that the service needs differs from the healthy cluster: an inspection shows it, or lab broke
+  // it.
   'differs',
   // A normal step of a takeover was under way.
   'step',
@@ -31,18 +33,25 @@ export interface Remedy {
 }
 
 /**
- * A rule's statement that it knows what a client was waiting for in a period. The period may reach beyond the stall.
- * A claim without a length states what stopped the service, or marks a step of a takeover that took no time.
+ * A rule's statement that it knows what a client was waiting for in a period. The period may reach beyond the
+ * stall. A claim without a length states what stopped the service, or marks a step of a takeover that took no
+ * time.
  */
 export interface Claim {
   fromMs: number;
   toMs: number;
   strength: Strength;
-  /** A clause that can follow "because". A step has none. It is only for readers: code looks at the id of the rule instead. */
+  /**
+   * A clause that can follow "because". A step has none. It is only for readers: code looks at the id of the
+   * rule instead.
+   */
   because?: string;
   /** The software's own words for it. */
   reason?: string | undefined;
-  /** If unset, the time keeps the phase of a weaker claim, or else is called `trouble`. Users' own stacks have further names. */
+  /**
+   * If unset, the time keeps the phase of a weaker claim, or else is called `trouble`. Users' own stacks have
+   * further names.
+   */
   phase?: PhaseName | (string & {}) | undefined;
   server?: string | undefined;
   resource?: string | undefined;

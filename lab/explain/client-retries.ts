@@ -10,8 +10,8 @@ const shortestStallMs = 1000;
 const maxListed = 12;
 
 /**
- * Summarises the retries of a client during a stall as one event; undefined if there were none. The event gets the time of the
- * first retry after the service was back, or else of the last retry.
+ * Summarises the retries of a client during a stall as one event; undefined if there were none. The event
+ * gets the time of the first retry after the service was back, or else of the last retry.
  * @param serviceBackMs when the service was back, if known
  */
 export function retriesOf(
@@ -49,8 +49,8 @@ export function retriesOf(
     kind: 'client-tries',
     text:
       `${client} retried ${listTimes(afterMs)} s into its stall${describePauses(afterMs)}` +
-      // Say when the service was back only if that explains the rest of the stall: the client's next retry ended the stall,
-      // and the server had not already answered this client.
+      // Say when the service was back only if that explains the rest of the stall: the client's next retry
+      // ended the stall, and the server had not already answered this client.
       (firstAfterRecovery !== last || wasAnswered || serviceBackMs === null
         ? ''
         : `; the service was back after ${seconds(serviceBackMs - stall.startMs)} s, and the next retry came ${seconds(firstAfterRecovery.atMs - serviceBackMs)} s later, ` +

@@ -52,7 +52,10 @@ function divide(stall: Stall): DividedStall {
   };
 }
 
-/** One thing may end this long before the next begins, if the two are reported by different programs or machines. */
+/**
+ * One thing may end this long before the next begins, if the two are reported by different programs or
+ * machines.
+ */
 const sliverMs = 300;
 
 /** Adds a moment between two claims to the second of them. */

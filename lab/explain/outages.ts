@@ -17,7 +17,10 @@ import { happeningsOf } from './story/happenings.ts';
 import { storyOf, unexplainedSpans } from './story/outage-story.ts';
 import { isTrouble, type StoryLine } from './story/story-line.ts';
 
-/** A time in which the clients of one service got no write acknowledged, possibly spanning several windows. `client` waited longest. */
+/**
+ * A time in which the clients of one service got no write acknowledged, possibly spanning several windows.
+ * `client` waited longest.
+ */
 export interface Outage extends Gap {
   divided: DividedStall;
   /** The windows that measured the outage. */
@@ -26,7 +29,10 @@ export interface Outage extends Gap {
   story: StoryLine[];
   /** What the scenario did just before; undefined if it did nothing. */
   trigger: StoryLine | undefined;
-  /** What stopped the service, and the causes that took much of the time before lab stepped in; empty if none is known. */
+  /**
+   * What stopped the service, and the causes that took much of the time before lab stepped in; empty if none
+   * is known.
+   */
   causes: Cause[];
   /** How much of that time nothing explains. */
   unexplainedSeconds: number;
@@ -75,7 +81,9 @@ export const causeKey = ({ id, server, resource }: Cause): string => `${id} ${se
 const overlapMs = (a: Period, fromMs: number, toMs: number): number =>
   Math.max(0, Math.min(a.endMs, toMs) - Math.max(a.startMs, fromMs));
 
-/** Returns the stalls that count as outages. If stalls of the same service overlap, only the longest is kept. */
+/**
+ * Returns the stalls that count as outages. If stalls of the same service overlap, only the longest is kept.
+ */
 function longestGaps(record: RunRecord): Gap[] {
   const { windows } = record;
   const isExcluded = (gap: Gap): boolean =>
@@ -90,7 +98,8 @@ function longestGaps(record: RunRecord): Gap[] {
   const all = gapsOfRun(record)
     .filter((gap) => !isExcluded(gap))
     .sort(longestFirst)
-    // Always keep the first, which is the longest stall of the run. Otherwise the summary would give a lower maximum.
+    // Always keep the first, which is the longest stall of the run. Otherwise the summary would give a lower
+    // maximum.
     .filter((gap, n) => n === 0 || isMeasured(gap) || gap.open || gap.seconds > limitOutsideWindows(record));
   const longest: Gap[] = [];
   for (const gap of all) {
@@ -157,7 +166,10 @@ function windowsMeasuring(gap: Gap, { windows, clients }: RunRecord): Window[] {
 const isScenarioAction = ({ category }: StoryLine): boolean =>
   category === 'trigger' || category === 'repair';
 
-/** An action has not triggered an outage if another stall came in between, or if it is a repair in the outage's last second. */
+/**
+ * An action has not triggered an outage if another stall came in between, or if it is a repair in the
+ * outage's last second.
+ */
 function hasTriggered({ atMs, category }: StoryLine, gap: Gap, clientGaps: readonly Period[]): boolean {
   const isBetween = (other: Period): boolean =>
     other.startMs > atMs - shortestMs && other.endMs > atMs && other.endMs <= gap.startMs;

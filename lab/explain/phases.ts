@@ -8,7 +8,10 @@ import { lengthOf } from './evidence/states.ts';
 
 type WindowStall = Window['stalls'][number];
 
-/** Returns the record with the phases of each window's longest stall, and with an event that sums up each client's retries. */
+/**
+ * Returns the record with the phases of each window's longest stall, and with an event that sums up each
+ * client's retries.
+ */
 export function withPhases(record: RunRecord): RunRecord {
   const seen = record.events.filter(({ kind }) => kind !== 'client-tries');
   const explained = record.windows.map((window) => {
@@ -30,7 +33,10 @@ export function withPhases(record: RunRecord): RunRecord {
   return { ...record, windows, phases: windows[0]?.phases ?? record.phases, events };
 }
 
-/** A stall that outlasts its window is divided as a whole, so that the window and the outage show the same parts. */
+/**
+ * A stall that outlasts its window is divided as a whole, so that the window and the outage show the same
+ * parts.
+ */
 export function dividedStallOf(stall: WindowStall, record: RunRecord): DividedStall {
   const whole = gapsOfRun(record).find(
     ({ client, startMs, endMs }) =>
@@ -39,14 +45,20 @@ export function dividedStallOf(stall: WindowStall, record: RunRecord): DividedSt
   return divideStall(record, whole ?? stall);
 }
 
-/** Returns the name of the phase to which a part belongs. A short stall that nothing explains is only a slow write. */
+/**
+ * Returns the name of the phase to which a part belongs. A short stall that nothing explains is only a slow
+ * write.
+ */
 export function phaseNameOf({ claim, phaseClaim }: StallPart, { stall, parts }: DividedStall): string {
   if (claim !== undefined) return phaseClaim?.phase ?? 'trouble';
   const isShort = !stall.open && stall.endMs - stall.startMs <= 1000 * toleratedSeconds;
   return parts.length === 1 && isShort ? 'write' : 'unexplained';
 }
 
-/** Returns the parts of a stall that lie in its window as phases. They add up to the stall, to the millisecond. */
+/**
+ * Returns the parts of a stall that lie in its window as phases. They add up to the stall, to the
+ * millisecond.
+ */
 function phasesOf(divided: DividedStall, stall: WindowStall): Phase[] {
   const totalMs = Math.round(1000 * stall.seconds);
   const offsetMs = (atMs: number): number =>
@@ -110,7 +122,9 @@ function detailsOf(
   return { includes, ...(cause?.setting !== undefined && { governedBy: cause.setting }), ...timer };
 }
 
-/** Adds the steps that had ended before their turn came, each with 0 s, if they lie at the border of a phase. */
+/**
+ * Adds the steps that had ended before their turn came, each with 0 s, if they lie at the border of a phase.
+ */
 function withInstantSteps(phases: readonly Phase[], steps: readonly Cause[]): Phase[] {
   return phases.flatMap((phase) => {
     const atStart = steps.filter(({ fromMs }) => Math.abs(fromMs - (phase.startMs ?? 0)) < 0.01);

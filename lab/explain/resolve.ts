@@ -8,11 +8,17 @@ export interface Part<C extends Claim> {
   toMs: number;
   /** Undefined if the time is unexplained. */
   claim: C | undefined;
-  /** The strongest of the claims that name a phase. A client's wait for its own timer only counts if nothing else is known. */
+  /**
+   * The strongest of the claims that name a phase. A client's wait for its own timer only counts if nothing
+   * else is known.
+   */
   phaseClaim: C | undefined;
 }
 
-/** Sorts claims with the strongest first. Among equals, the earliest comes first, because a later one may be its consequence. */
+/**
+ * Sorts claims with the strongest first. Among equals, the earliest comes first, because a later one may be
+ * its consequence.
+ */
 export function inOrderOfStrength<C extends Claim>(claims: readonly C[]): C[] {
   const rank = ({ strength }: Claim): number => strengths.indexOf(strength);
   return claims.toSorted((a, b) => rank(a) - rank(b) || a.fromMs - b.fromMs);

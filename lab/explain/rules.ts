@@ -50,10 +50,16 @@ import {
 import { staleArp } from './rules/stale-arp.ts';
 import { takeoverSteps } from './rules/takeover-steps.ts';
 
-/** A rule looks at one stall, and claims the periods that it can explain. It need not know what other rules claim. */
+/**
+ * A rule looks at one stall, and claims the periods that it can explain. It need not know what other rules
+ * claim.
+ */
 export type Rule = (stall: Stall) => Claim[];
 
-/** Every cause of a stall that lab knows, by its id. If two claims are equally strong and begin together, the one listed first wins. */
+/**
+ * Every cause of a stall that lab knows, by its id. If two claims are equally strong and begin together, the
+ * one listed first wins.
+ */
 export const rules = {
   // the cluster manager
   'scheduler-proof': schedulerProof,

@@ -11,7 +11,10 @@ const perl = (program: string): string =>
 /** Wall clock minus monotonic clock: changes only if the wall clock is set. */
 const printOffset = perl('printf "%.6f", clock_gettime(CLOCK_REALTIME) - clock_gettime(CLOCK_MONOTONIC)');
 
-/** The wall clock of a node jumps forward, or back if `seconds` is negative. Its monotonic clock is not affected. */
+/**
+ * The wall clock of a node jumps forward, or back if `seconds` is negative. Its monotonic clock is not
+ * affected.
+ */
 export function clockJump(seconds: number, limits?: FaultTimeLimits): Fault {
   const id = 'clock-jump';
   const offsetFile = `${faultFolder}/${id}.offset`;
@@ -21,7 +24,10 @@ export function clockJump(seconds: number, limits?: FaultTimeLimits): Fault {
   };
   let offsetBefore: number | undefined;
   const jumpSeconds = (output: string): number => Number(output) - (offsetBefore ?? NaN);
-  /** Measures the node's clock offset afresh, so that its log timestamps are converted correctly after the jump. */
+  /**
+   * Measures the node's clock offset afresh, so that its log timestamps are converted correctly after the
+   * jump.
+   */
   const recalibrate = async ({ lab, node }: FaultContext): Promise<void> => {
     lab.machine(node).wallClock.reset();
     await lab.machine(node).calibrate(8);

@@ -4,14 +4,17 @@ import { guestFault } from './parts/guest-fault.ts';
 
 const slice = '/sys/fs/cgroup/system.slice';
 
-/** A Perl program that joins the services' cgroup, spins for a second, and prints the percentage of that second in which it had the CPU. */
+/**
+ * A Perl program that joins the services' cgroup, spins for a second, and prints the percentage of that
+ * second in which it had the CPU.
+ */
 const measureCpuShare = `use Time::HiRes qw(time clock); mkdir "${slice}/lab-probe";
 open my $group, ">", "${slice}/lab-probe/cgroup.procs" or die $!; syswrite $group, $$ or die $!;
 my ($start, $used) = (time, clock); 1 while time < $start + 1; printf "%.0f", 100 * (clock - $used) / (time - $start)`;
 
 /**
- * All services together get only a share of one processor (systemd.resource-control(5), `CPUQuota`). The limit does not apply to
- * the kernel, nor to real-time processes, such as those that send heartbeats.
+ * All services together get only a share of one processor (systemd.resource-control(5), `CPUQuota`). The
+ * limit does not apply to the kernel, nor to real-time processes, such as those that send heartbeats.
  */
 export function cpuLimit(percent: number, limits?: FaultTimeLimits): Fault {
   const limit = (value: string): string => `systemctl set-property --runtime system.slice CPUQuota=${value}`;
@@ -22,7 +25,8 @@ export function cpuLimit(percent: number, limits?: FaultTimeLimits): Fault {
       title: `limit of ${percent} % CPU time`,
       id: 'cpu-limit',
       inject: [
-        // lab's monitors also run inside a service. Move them out of the limited slice, so that they still report events on time.
+        // lab's monitors also run inside a service. Move them out of the limited slice, so that they still
+        // report events on time.
         'for pid in $(cat "/sys/fs/cgroup$(cut -d: -f3 /proc/self/cgroup)/cgroup.procs"); do',
         '  echo "$pid" 2>/dev/null >/sys/fs/cgroup/init.scope/cgroup.procs || :',
         'done',

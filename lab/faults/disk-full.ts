@@ -6,7 +6,10 @@ import { guestFault } from './parts/guest-fault.ts';
 
 const fileName = '.lab-disk-full';
 
-/** Heals this fault on every mounted disk, and prints its id. After a takeover or a reboot, no undo script can reach the file. */
+/**
+ * Heals this fault on every mounted disk, and prints its id. After a takeover or a reboot, no undo script can
+ * reach the file.
+ */
 export const freeDisksScript = (mounts = '/proc/mounts'): string =>
   `grep ^/dev/ ${mounts} | while read -r _ path _; do
   file="$(printf %b "$path")/${fileName}"

@@ -15,7 +15,10 @@ export interface FlapOptions {
 /** The fault is proven after this many carrier changes. */
 const changesNeeded = 4;
 
-/** The link of a NIC goes down and up until the fault is healed. `nic` is its name in the guest; the provider may use another name. */
+/**
+ * The link of a NIC goes down and up until the fault is healed. `nic` is its name in the guest; the provider
+ * may use another name.
+ */
 export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: FlapOptions): Fault {
   let changesBefore = 0;
   let running: { stop: AbortController; ended: Promise<void>; failure: () => unknown } | undefined;

@@ -4,8 +4,8 @@ import { runsAgain, untilPowerState, type ProofTimeLimit } from './parts/power-f
 import { untilSilent } from './parts/node-polling.ts';
 
 /**
- * The node freezes between two CPU instructions, and later resumes as if no time had passed. SSH connections to it stay open, so
- * that its first log lines after the freeze are recorded too.
+ * The node freezes between two CPU instructions, and later resumes as if no time had passed. SSH connections
+ * to it stay open, so that its first log lines after the freeze are recorded too.
  */
 export function freeze({ provenWithinMs = 30_000 }: ProofTimeLimit = {}): Fault {
   return {
@@ -25,7 +25,8 @@ export function freeze({ provenWithinMs = 30_000 }: ProofTimeLimit = {}): Fault 
 
     heal: async ({ lab, node }) => {
       if ((await lab.powerState(node)) !== 'paused') return;
-      // Discard the measured clock offsets: the node's clocks stopped, so the offsets are wrong by the length of the freeze.
+      // Discard the measured clock offsets: the node's clocks stopped, so the offsets are wrong by the length
+      // of the freeze.
       lab.machine(node).wallClock.reset();
       lab.machine(node).monotonicClock.reset();
       await lab.resume(node);

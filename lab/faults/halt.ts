@@ -3,8 +3,8 @@ import type { Fault } from '../fault.ts';
 import { powerFault, untilKernelStops } from './parts/power-fault.ts';
 
 /**
- * `halt -f`, the test that the original articles use. The kernel stops at once, no service is stopped first, and the machine keeps its
- * power.
+ * `halt -f`, the test that the original articles use. The kernel stops at once, no service is stopped first,
+ * and the machine keeps its power.
  */
 export const halt: Fault = haltProvenWithin(60_000);
 
@@ -35,7 +35,8 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
       return `${fenced.by} fenced ${node} ${agoSeconds} s ago (power ${cycle}); it is booting`;
     },
 
-    // The power state of a halted machine is still `running`, so try a command instead. It throws if the node is still halted.
+    // The power state of a halted machine is still `running`, so try a command instead. It throws if the node
+    // is still halted.
     ended: async ({ lab, node, signal }) => {
       await lab.machine(node).exec('true', { timeoutMs: 5000, signal });
       return `${node} runs again`;

@@ -5,8 +5,9 @@ import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
 /**
- * A network interface is taken down inside the node, as by ifdown. Unlike with a cut cable, the interface loses its addresses. Healing
- * brings back the node's own address and its routes; restoring a service address is up to the cluster.
+ * A network interface is taken down inside the node, as by ifdown. Unlike with a cut cable, the interface
+ * loses its addresses. Healing brings back the node's own address and its routes; restoring a service address
+ * is up to the cluster.
  */
 export function interfaceDown(nic: string, limits?: FaultTimeLimits): Fault {
   const byNode = new Map<string, Fault>();
@@ -14,7 +15,8 @@ export function interfaceDown(nic: string, limits?: FaultTimeLimits): Fault {
     const bond = topology.nodes
       .find(({ name }) => name === node)
       ?.bonds?.find(({ slaves }) => slaves.includes(nic));
-    // `nic` may be the provider's name for the card or the guest's. If the card is in a bond, the whole bond goes down.
+    // `nic` may be the provider's name for the card or the guest's. If the card is in a bond, the whole bond
+    // goes down.
     const nameInGuest = bond?.name ?? guestNicName(topology, node, providerNicName(topology, node, nic));
     const fault = byNode.get(node) ?? faultForInterface(nameInGuest, limits);
     byNode.set(node, fault);

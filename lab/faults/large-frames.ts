@@ -2,7 +2,8 @@ import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /**
- * Large packets from a network are dropped silently, as by a switch whose MTU is too small. Pings and heartbeats pass.
+ * Large packets from a network are dropped silently, as by a switch whose MTU is too small. Pings and
+ * heartbeats pass.
  * @param cidr the addresses of that network
  */
 export function largeFrames(cidr: string, maxBytes: number, limits?: FaultTimeLimits): Fault {
@@ -19,7 +20,8 @@ export function largeFrames(cidr: string, maxBytes: number, limits?: FaultTimeLi
       heal: `nft delete table ${table} 2>/dev/null || :`,
       proven: {
         until: 'the rule for large frames to be active',
-        // Wait up to 1.5 s for a dropped packet. A count of 0 is accepted too, because there may be no large frames.
+        // Wait up to 1.5 s for a dropped packet. A count of 0 is accepted too, because there may be no large
+        // frames.
         command: `for _ in 1 2 3 4 5; do seen=$(${dropped}); [ "$seen" = 'packets 0' ] || break; sleep 0.3; done; echo "$seen"`,
         accepts: (output) => output.startsWith('packets '),
       },

@@ -5,8 +5,8 @@ import { untilCarrier, untilSilent } from './parts/node-polling.ts';
 import type { ProofTimeLimit } from './parts/power-fault.ts';
 
 /**
- * A NIC loses its link: the guest loses carrier, and no frame passes. If the NIC is in a bond, every cable of the bond is cut;
- * otherwise the bond would fail over to another one.
+ * A NIC loses its link: the guest loses carrier, and no frame passes. If the NIC is in a bond, every cable of
+ * the bond is cut; otherwise the bond would fail over to another one.
  * @param nic its name inside the node
  */
 export function linkCut(nic: string, { provenWithinMs = 30_000 }: ProofTimeLimit = {}): Fault {
@@ -27,7 +27,8 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: ProofTimeLimit
       const where = `${names.join(', ')} of ${context.node}`;
       const carrier = `${where} ${cables.length === 1 ? 'has' : 'have'} no carrier`;
       const network = networkOf(context, nic);
-      // Skip the silence check if the node never sent a frame on this network, because it would prove nothing.
+      // Skip the silence check if the node never sent a frame on this network, because it would prove
+      // nothing.
       if ((await context.lab.network.lastFrameFromMs(context.node, network)) === null)
         return { proof: [carrier] };
       const { sentence } = await untilSilent(context, provenWithinMs, { network, where });

@@ -4,7 +4,10 @@ import { guestFault } from './parts/guest-fault.ts';
 /** How many times the counters are read before the port counts as idle. */
 const polls = 5;
 
-/** Drops TCP packets with this source or destination port, using a separate nftables table. Other traffic passes. */
+/**
+ * Drops TCP packets with this source or destination port, using a separate nftables table. Other traffic
+ * passes.
+ */
 export function portCut(port: number, limits?: FaultTimeLimits): Fault {
   const table = `inet lab_port_cut_${port}`;
   const chain = (name: 'input' | 'output'): string =>

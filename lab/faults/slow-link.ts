@@ -19,7 +19,9 @@ export function lossy(between: Between, probability: number, limits: FaultTimeLi
   return degraded({ kind: 'loss', probability }, { title, verb: 'dropped' }, between, limits);
 }
 
-/** Limits the bandwidth. The queue holds 100 ms of traffic, or one full frame (1514 bytes) if that is more. */
+/**
+ * Limits the bandwidth. The queue holds 100 ms of traffic, or one full frame (1514 bytes) if that is more.
+ */
 export function throttled(between: Between, bytesPerSecond: number, limits: FaultTimeLimits = {}): Fault {
   const title = `bandwidth limit of ${bytesPerSecond} bytes/s`;
   const queueBytes = Math.max(bytesPerSecond / 10, 1514);

@@ -5,7 +5,10 @@ import { guestProgram, perlCommand } from '../util/programs/guest-program.ts';
 import { withResolvers } from '../util/concurrent.ts';
 import { within } from '../util/time/wait.ts';
 
-/** A small program on a node that reports its clocks on request. Discard it after a timeout, because the answer may still come. */
+/**
+ * A small program on a node that reports its clocks on request. Discard it after a timeout, because the
+ * answer may still come.
+ */
 export interface ClockAgent {
   read(): Promise<{ sentMs: number; receivedMs: number; wallMs: number; monotonicMs: number }>;
   end(): void;

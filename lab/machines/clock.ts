@@ -6,8 +6,8 @@ export interface ClockReading {
 }
 
 /**
- * The largest drift between two clocks, as a ratio. A Linux kernel corrects its frequency by at most 500 ppm (MAXFREQ in
- * include/linux/timex.h), which is far more than an uncorrected clock drifts.
+ * The largest drift between two clocks, as a ratio. A Linux kernel corrects its frequency by at most 500 ppm
+ * (MAXFREQ in include/linux/timex.h), which is far more than an uncorrected clock drifts.
  */
 const maxDrift = 500e-6;
 
@@ -18,10 +18,11 @@ interface Offset {
 }
 
 /**
- * Maps a clock of a node to "host time", which is the lab's clock (see labClock). Each reading bounds the offset to half its round
- * trip (Cristian 1989); the mapping interpolates between the most precise readings, so drift over a run is followed. Before the first and
- * after the last reading, the drift is unknown, so the uncertainty grows by 0.5 ms per second. Assumes that the node's clock is never
- * stepped, which is true of a monotonic clock. WallClock handles clocks that can be stepped.
+ * Maps a clock of a node to "host time", which is the lab's clock (see labClock). Each reading bounds the
+ * offset to half its round trip (Cristian 1989); the mapping interpolates between the most precise readings,
+ * so drift over a run is followed. Before the first and after the last reading, the drift is unknown, so the
+ * uncertainty grows by 0.5 ms per second. Assumes that the node's clock is never stepped, which is true of a
+ * monotonic clock. WallClock handles clocks that can be stepped.
  */
 export class ClockTrack {
   private readings: Offset[] = [];
@@ -38,7 +39,9 @@ export class ClockTrack {
     this.readings.push({ hostMs, offsetMs: guestMs - hostMs, uncertaintyMs: (receivedMs - sentMs) / 2 });
   }
 
-  /** Discards all readings. Call it when the node's clock restarts or jumps, e.g. after a reboot or a restore. */
+  /**
+   * Discards all readings. Call it when the node's clock restarts or jumps, e.g. after a reboot or a restore.
+   */
   reset(): void {
     this.cachedBest = undefined;
     this.readings = [];
@@ -54,7 +57,10 @@ export class ClockTrack {
     return this.readings.length;
   }
 
-  /** The worst uncertainty among the readings that the mapping uses, in milliseconds; undefined before the first reading. */
+  /**
+   * The worst uncertainty among the readings that the mapping uses, in milliseconds; undefined before the
+   * first reading.
+   */
   get uncertaintyMs(): number | undefined {
     return this.readings.length === 0
       ? undefined
@@ -90,8 +96,9 @@ export class ClockTrack {
   }
 
   /**
-   * Returns the most precise reading of every ten seconds, in order of time. A reading is left out if a neighbour is more precise even
-   * after allowing for drift: a booting node answers slowly, and that must not spoil the readings around it.
+   * Returns the most precise reading of every ten seconds, in order of time. A reading is left out if a
+   * neighbour is more precise even after allowing for drift: a booting node answers slowly, and that must not
+   * spoil the readings around it.
    */
   private bestReadings(): readonly Offset[] {
     if (this.cachedBest !== undefined) return this.cachedBest;

@@ -9,8 +9,8 @@ export async function consoleBytes(file: string): Promise<number> {
 }
 
 /**
- * Returns the last lines of a console log, ignoring its first `fromByte` bytes. A file shorter than `fromByte` has been truncated since,
- * and is read from the beginning.
+ * Returns the last lines of a console log, ignoring its first `fromByte` bytes. A file shorter than
+ * `fromByte` has been truncated since, and is read from the beginning.
  */
 export async function lastConsoleLines(file: string, lines: number, fromByte = 0): Promise<string> {
   await using handle = await open(file).catch(() => undefined);

@@ -6,8 +6,9 @@ const pkcs8Start = Buffer.from('302e020100300506032b657004220420', 'hex');
 const publicBytes = 32;
 
 /**
- * Derives an ed25519 key pair in OpenSSH format, so that a cluster built twice from one image gets the same keys. With random
- * keys, sshd would execute a different number of CPU instructions, which changes the timing in virtual time.
+ * Derives an ed25519 key pair in OpenSSH format, so that a cluster built twice from one image gets the same
+ * keys. With random keys, sshd would execute a different number of CPU instructions, which changes the timing
+ * in virtual time.
  */
 export function deriveKeyPair(secret: string, purpose: string): { privateKey: string; publicKey: string } {
   const seed = createHash('sha256').update(`${secret}\0${purpose}`).digest();
@@ -16,7 +17,8 @@ export function deriveKeyPair(secret: string, purpose: string): { privateKey: st
   );
   const point = key.export({ format: 'der', type: 'spki' }).subarray(-publicBytes);
   const publicPart = Buffer.concat([sshString(keyType), sshString(point)]);
-  // PROTOCOL.key of OpenSSH: no cipher, one key, and a number that is written twice to recognise a wrong password.
+  // PROTOCOL.key of OpenSSH: no cipher, one key, and a number that is written twice to recognise a wrong
+  // password.
   const check = createHash('sha256').update(seed).digest().subarray(0, 4);
   const keyPair = Buffer.concat([seed, point]);
   const secretPart = Buffer.concat([check, check, publicPart, sshString(keyPair), sshString(purpose)]);

@@ -25,8 +25,8 @@ export interface ExecResult {
 export interface RunningCommand {
   write(text: string): void;
   /**
-   * Closes standard input and waits for the command to exit; closes the channel after timeoutMs. Returns the exit status, or null if a
-   * signal ended the command or the connection was lost.
+   * Closes standard input and waits for the command to exit; closes the channel after timeoutMs. Returns the
+   * exit status, or null if a signal ended the command or the connection was lost.
    */
   stop(timeoutMs: number): Promise<number | null>;
   /** Settles when the command ended for whatever reason, a lost connection included. */
@@ -36,9 +36,14 @@ export interface RunningCommand {
 /** Runs commands on one node of a lab, over a connection that the faults of a scenario do not affect. */
 export interface Machine {
   readonly name: string;
-  /** @throws CommandError when the status is not 0 and allowFailure is not set; TimeoutError; InfrastructureError when the connection is lost. */
+  /**
+   * @throws CommandError when the status is not 0 and allowFailure is not set; TimeoutError;
+   *   InfrastructureError when the connection is lost.
+   */
   exec(command: string, options?: ExecOptions): Promise<ExecResult>;
-  /** `onLine` gets each line of standard output and the time of its arrival on the lab's clock (see labClock). */
+  /**
+   * `onLine` gets each line of standard output and the time of its arrival on the lab's clock (see labClock).
+   */
   stream(command: string, onLine: (line: string, hostMs: number) => void): Promise<RunningCommand>;
   /** Writes a file with these permission bits; an existing file is replaced atomically. */
   upload(path: string, content: string | Buffer, mode: number): Promise<void>;
@@ -52,8 +57,8 @@ export interface Machine {
   /** Drops the connection; the next exec opens a new one. */
   disconnect(): void;
   /**
-   * Marks the node as unreachable, with the reason. The connection is dropped, and every command fails at once instead of after a
-   * timeout. `undefined` removes the mark.
+   * Marks the node as unreachable, with the reason. The connection is dropped, and every command fails at
+   * once instead of after a timeout. `undefined` removes the mark.
    */
   setAway(reason: string | undefined): void;
 }

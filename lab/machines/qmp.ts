@@ -15,7 +15,10 @@ const Message = z.union([
 ]);
 
 export interface Qmp {
-  /** @throws InfrastructureError if QEMU refuses or its monitor is closed; TimeoutError after timeoutMs (default 10 000) */
+  /**
+   * @throws InfrastructureError if QEMU refuses or its monitor is closed; TimeoutError after timeoutMs
+   *   (default 10 000)
+   */
   command(name: string, args?: Record<string, unknown>, timeoutMs?: number): Promise<unknown>;
   /**
    * Waits for the next event with this name.
@@ -29,7 +32,10 @@ export interface Qmp {
   close(): void;
 }
 
-/** Connects to the QMP socket of the machine `owner` (QEMU docs/interop/qmp-spec). QEMU serves one client at a time. */
+/**
+ * Connects to the QMP socket of the machine `owner` (QEMU docs/interop/qmp-spec). QEMU serves one client at a
+ * time.
+ */
 export async function connectQmp(path: string, owner: string, timeoutMs = 10_000): Promise<Qmp> {
   const socket = await open(path, owner, timeoutMs);
   const closed = (): Error => new InfrastructureError(`${owner}: QEMU closed its monitor`);

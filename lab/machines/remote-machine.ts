@@ -21,8 +21,8 @@ export interface CommandChannel extends Duplex {
 export interface Connection {
   readonly ready: Promise<void>;
   /**
-   * Starts a command, once `ready`. `attach` gets the channel synchronously, because the first events can arrive together with the
-   * confirmation that the channel is open.
+   * Starts a command, once `ready`. `attach` gets the channel synchronously, because the first events can
+   * arrive together with the confirmation that the channel is open.
    */
   run(command: string, attach: (channel: CommandChannel) => void): Promise<void> | void;
   end(): void;
@@ -191,7 +191,8 @@ export class RemoteMachine implements Machine {
         this.monotonicClock.add({ sentMs, receivedMs, guestMs: monotonicMs });
       }
     } catch (error) {
-      // Discard the agent: after a timeout, its late answer could be mistaken for the answer to the next request.
+      // Discard the agent: after a timeout, its late answer could be mistaken for the answer to the next
+      // request.
       if (this.agent === starting) this.agent = undefined;
       agent?.end();
       throw error;

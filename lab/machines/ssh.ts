@@ -10,7 +10,10 @@ export interface SshEndpoint {
   user: string;
   /** OpenSSH private key. */
   privateKey: string;
-  /** The node's only acceptable host key, as in a .pub file (`ssh-ed25519 AAAA...`), or a callback that gets a new machine's key. */
+  /**
+   * The node's only acceptable host key, as in a .pub file (`ssh-ed25519 AAAA...`), or a callback that gets a
+   * new machine's key.
+   */
   hostKey: string | { learn: (hostKey: string) => void };
   algorithms?: { kex?: readonly string[]; serverHostKey?: readonly string[]; cipher?: readonly string[] };
 }
@@ -23,15 +26,18 @@ function acceptsHostKey(hostKey: SshEndpoint['hostKey'], offeredKey: Buffer): bo
   return true;
 }
 
-/** The default algorithms, which need the least CPU time under emulation. lab's own SSH servers all support them. */
+/**
+ * The default algorithms, which need the least CPU time under emulation. lab's own SSH servers all support
+ * them.
+ */
 const fastAlgorithms = {
   kex: ['curve25519-sha256', 'curve25519-sha256@libssh.org', 'ecdh-sha2-nistp256'],
   cipher: ['aes128-gcm@openssh.com', 'aes128-ctr', 'chacha20-poly1305@openssh.com'],
 };
 
 /**
- * A fresh ed25519 key pair in OpenSSH format. About one in 300 private keys from ssh2 1.17 (10 of 3000 in a test) cannot be parsed by ssh2
- * itself; such a pair is discarded.
+ * A fresh ed25519 key pair in OpenSSH format. About one in 300 private keys from ssh2 1.17 (10 of 3000 in a
+ * test) cannot be parsed by ssh2 itself; such a pair is discarded.
  */
 export function generateKeyPair(comment: string): { privateKey: string; publicKey: string } {
   for (let attempt = 0; attempt < 10; attempt++) {
@@ -42,8 +48,8 @@ export function generateKeyPair(comment: string): { privateKey: string; publicKe
 }
 
 /**
- * A machine that is reached over SSH. `endpoint` is called each time a connection is opened, because a node that was started again may have
- * another port.
+ * A machine that is reached over SSH. `endpoint` is called each time a connection is opened, because a node
+ * that was started again may have another port.
  */
 export class SshMachine extends RemoteMachine {
   constructor(name: string, endpoint: () => Promise<SshEndpoint>) {
@@ -51,7 +57,10 @@ export class SshMachine extends RemoteMachine {
   }
 }
 
-/** Runs a command on a terminal, over a connection of its own. The terminal closes if the machine is silent for ten seconds. */
+/**
+ * Runs a command on a terminal, over a connection of its own. The terminal closes if the machine is silent
+ * for ten seconds.
+ */
 export async function openTerminal(name: string, endpoint: SshEndpoint, command: string): Promise<Duplex> {
   const client = new ssh2.Client();
   const shortTimeouts = { readyTimeout: 10_000, keepaliveInterval: 2000, keepaliveCountMax: 4 };
@@ -59,7 +68,8 @@ export async function openTerminal(name: string, endpoint: SshEndpoint, command:
   await handshake(name, client, getEndpoint, () => true, shortTimeouts);
   const { promise: opened, resolve } = withResolvers<Duplex>();
   const attach = (channel: CommandChannel): void => {
-    // An ssh2 channel closes only after the peer confirms, and the peer may be down. This wrapper closes at once.
+    // An ssh2 channel closes only after the peer confirms, and the peer may be down. This wrapper closes at
+    // once.
     const terminal = new Duplex({
       read: () => undefined,
       write: (chunk: Buffer, _encoding, done) => void channel.write(chunk, done),

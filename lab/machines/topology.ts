@@ -18,7 +18,10 @@ export const Network = strictShape({
 export type Network = z.infer<typeof Network>;
 
 export const Nic = strictShape({
-  /** The name that the NIC has at first, and by which providers know it: eth1, eth2 ... (eth0 belongs to the provider). */
+  /**
+   * The name that the NIC has at first, and by which providers know it: eth1, eth2 ... (eth0 belongs to the
+   * provider).
+   */
   name: z.string().regex(/^eth[1-9]$/, 'eth1 to eth9; eth0 belongs to the provider'),
   /** Its later name in the guest, if the provisioning plan renames it. */
   guestName: z
@@ -28,20 +31,28 @@ export const Nic = strictShape({
   network: name,
   /** Absent for a NIC without an address of its own, such as a bond slave. */
   address: cidr.optional(),
-  /** An additional address that the provisioning plan sets up. The node connects to the service from this address. */
+  /**
+   * An additional address that the provisioning plan sets up. The node connects to the service from this
+   * address.
+   */
   sendsFrom: z.ipv4().optional(),
-  /** True if the NIC also accepts frames for other MAC addresses, e.g. for a bond or for virtual machines behind a bridge. */
+  /**
+   * True if the NIC also accepts frames for other MAC addresses, e.g. for a bond or for virtual machines
+   * behind a bridge.
+   */
   promiscuous: z.boolean().optional(),
 });
 export type Nic = z.infer<typeof Nic>;
 
 /**
- * Several NICs that the guest joins into one interface with one MAC address. The stack's plan sets that up. Providers know
- * nothing of the bond: to them, its slaves are ordinary NICs without an address.
+ * Several NICs that the guest joins into one interface with one MAC address. The stack's plan sets that up.
+ * Providers know nothing of the bond: to them, its slaves are ordinary NICs without an address.
  */
 export const Bond = strictShape({
   name: z.string().regex(/^bond[0-9]$/, 'bond0 to bond9'),
-  /** NICs of the node, in the order in which they are joined; the first one gives the bond its MAC address. */
+  /**
+   * NICs of the node, in the order in which they are joined; the first one gives the bond its MAC address.
+   */
   slaves: z.array(z.string()).min(1),
   network: name,
   address: cidr,

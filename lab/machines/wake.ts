@@ -20,7 +20,10 @@ export async function untilTakesCommands(
   );
 }
 
-/** Waits until a machine that was just booted or restored runs a first command. Then sets the machine's clock, except in virtual time. */
+/**
+ * Waits until a machine that was just booted or restored runs a first command. Then sets the machine's clock,
+ * except in virtual time.
+ */
 export async function wake(
   machine: Machine,
   awaited: string, // For the timeout message, e.g. 'nfs01 to answer SSH'.
@@ -41,21 +44,25 @@ export async function wake(
   );
 }
 
-/** Returns the command that sets the wall clock to the host's time as of this call. In virtual time, the command does nothing. */
+/**
+ * Returns the command that sets the wall clock to the host's time as of this call. In virtual time, the
+ * command does nothing.
+ */
 export function setClockCommand(): string {
   if (hasVirtualTime()) return ':';
   return `date -u -s @${(Date.now() / 1000).toFixed(3)} >/dev/null`;
 }
 
 /**
- * Sets the wall clock of a machine that has just started to the host's time, as exactly as possible. Otherwise, about 20 s
- * later, NTP would step the clock in the middle of a measurement.
+ * Sets the wall clock of a machine that has just started to the host's time, as exactly as possible.
+ * Otherwise, about 20 s later, NTP would step the clock in the middle of a measurement.
  */
 async function alignClock(machine: Machine): Promise<void> {
   if (hasVirtualTime()) return;
   await machine.calibrate(8); // Measures the offset of its clocks from the host's, with eight readings.
   const hostNowMs = labClock.nowMs();
-  // When will the guest's clock show what the host's clock shows now? The time until then is how far the guest lags behind.
+  // When will the guest's clock show what the host's clock shows now? The time until then is how far the
+  // guest lags behind.
   const guestCatchesUp = machine.wallClock.toHost(Date.now());
   if (guestCatchesUp === undefined) return;
   const program = guestProgram(new URL('shift-clock.pl', import.meta.url));
@@ -65,8 +72,9 @@ async function alignClock(machine: Machine): Promise<void> {
 }
 
 /**
- * Returns the command that adds fresh randomness, so that two machines restored from the same state differ. Under `qemu` in real time, the
- * kernel also reseeds its generator itself (device vmgenid; "crng reseeded due to virtual machine fork").
+ * Returns the command that adds fresh randomness, so that two machines restored from the same state differ.
+ * Under `qemu` in real time, the kernel also reseeds its generator itself (device vmgenid; "crng reseeded due
+ * to virtual machine fork").
  */
 export function seedCommand(node: string): string {
   return `echo ${shellQuote(hexToken(`randomness of ${node}`, 64))} > /dev/urandom`;

@@ -11,8 +11,9 @@ interface Stretch {
 }
 
 /**
- * Maps a node's wall clock, which logs use, to "host time", which is the lab's clock. NTP, an operator or a boot can set a
- * wall clock at any time. So a reading that contradicts the earlier ones begins a new stretch, which is mapped separately.
+ * Maps a node's wall clock, which logs use, to "host time", which is the lab's clock. NTP, an operator or a
+ * boot can set a wall clock at any time. So a reading that contradicts the earlier ones begins a new stretch,
+ * which is mapped separately.
  */
 export class WallClock {
   private readonly stretches: Stretch[] = [];
@@ -32,7 +33,10 @@ export class WallClock {
     this.stretches.push({ track, fromMs, untilMs: Infinity, lastReadingMs: reading.receivedMs });
   }
 
-  /** Ends the current stretch. Call this when the clock is set or the node boots, as earlier readings no longer apply. */
+  /**
+   * Ends the current stretch. Call this when the clock is set or the node boots, as earlier readings no
+   * longer apply.
+   */
   reset(atMs = labClock.nowMs()): void {
     const current = this.stretches.at(-1);
     if (current !== undefined) current.untilMs = Math.min(current.untilMs, atMs);
@@ -42,7 +46,10 @@ export class WallClock {
     return this.stretches.reduce((sum, { track }) => sum + track.count, 0);
   }
 
-  /** The worst uncertainty among the readings that the mapping uses, in milliseconds; undefined before the first reading. */
+  /**
+   * The worst uncertainty among the readings that the mapping uses, in milliseconds; undefined before the
+   * first reading.
+   */
   get uncertaintyMs(): number | undefined {
     return this.stretches.length === 0
       ? undefined
@@ -50,8 +57,9 @@ export class WallClock {
   }
 
   /**
-   * Returns the host time at which the clock showed guestMs, with its uncertainty. A clock that was set back shows some times twice; the
-   * result is then the latest match up to `arrivedMs`, the time at which the timestamp reached the host.
+   * Returns the host time at which the clock showed guestMs, with its uncertainty. A clock that was set back
+   * shows some times twice; the result is then the latest match up to `arrivedMs`, the time at which the
+   * timestamp reached the host.
    * @returns undefined if no reading covers that time
    */
   toHost(guestMs: number, arrivedMs = Infinity): { hostMs: number; uncertaintyMs: number } | undefined {

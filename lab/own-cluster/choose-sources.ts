@@ -10,11 +10,17 @@ export const backupPath = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
 
 export const hasNonstandardName = ({ file, path = file }: Source): boolean => kindByPath(path) === undefined;
 
-/** Returns true for a pcs or crmsh script. Unlike a CIB dump, it may be one step of a setup, or an abandoned version. */
+/**
+ * Returns true for a pcs or crmsh script. Unlike a CIB dump, it may be one step of a setup, or an abandoned
+ * version.
+ */
 export const isScript = (source: Source): boolean =>
   ['pcs', 'crmsh'].includes(source.kind) && (hasNonstandardName(source) || nameOf(source).endsWith('.crm'));
 
-/** Sorts files by preference: originals before backups, then standard file names first, then shallower paths first. */
+/**
+ * Sorts files by preference: originals before backups, then standard file names first, then shallower paths
+ * first.
+ */
 export function bestFirst(among: readonly Source[]): Source[] {
   const rank = (each: Source): number =>
     2 * Number(backupPath.test(each.file)) + Number(hasNonstandardName(each));
@@ -23,8 +29,8 @@ export function bestFirst(among: readonly Source[]): Source[] {
 }
 
 /**
- * Returns the files from which Pacemaker's configuration is read: the preferred file or, if that is a script, all scripts of its
- * kind. Of two scripts that define the same resource, the one with more resources is kept.
+ * Returns the files from which Pacemaker's configuration is read: the preferred file or, if that is a script,
+ * all scripts of its kind. Of two scripts that define the same resource, the one with more resources is kept.
  */
 export function choosePacemakerSources(sources: readonly Source[]): Source[] {
   const [best] = bestFirst(sources);
@@ -58,14 +64,15 @@ function serverFolders(sources: readonly Source[]): (source: Source) => string {
 }
 
 /**
- * Groups files by server. Folders count as servers if they hold the same kind of file, e.g. nfs1/ha.cf and nfs2/ha.cf.
- * A server that lacks a file gets it from the other folders. The files of keepalived may also lie side by
- * side; the name of such a file then takes the place of the folder.
+ * Groups files by server. Folders count as servers if they hold the same kind of file, e.g. nfs1/ha.cf and
+ * nfs2/ha.cf. A server that lacks a file gets it from the other folders. The files of keepalived may also lie
+ * side by side; the name of such a file then takes the place of the folder.
  */
 export function byServer(sources: readonly Source[]): [string, Source[]][] {
   const serverFolderOf = serverFolders(sources);
   const formatOf = ({ kind }: Source): Kind => (pacemakerKinds.includes(kind) ? 'cib' : kind);
-  // Scripts with different names, and files of Ansible roles, may be parts of one setup, so they do not indicate another server.
+  // Scripts with different names, and files of Ansible roles, may be parts of one setup, so they do not
+  // indicate another server.
   const isCounterpart = (one: Source, other: Source): boolean =>
     formatOf(other) === formatOf(one) &&
     serverFolderOf(other) !== serverFolderOf(one) &&
@@ -121,7 +128,10 @@ function ensureFewServers(names: readonly string[]): void {
 
 const oneClusterHint = 'give the files of one cluster: in one folder, or in one folder for each server';
 
-/** @throws UsageError if the files describe several clusters, or if they name just one server and are not a template */
+/**
+ * @throws UsageError if the files describe several clusters, or if they name just one server and are not a
+ *   template
+ */
 export function ensureOneCluster(configurations: readonly Configuration[], isTemplate: boolean): void {
   const lists = configurations.flatMap(nodeLists);
   for (const { name, at } of lists.flat())

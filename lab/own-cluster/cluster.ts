@@ -11,7 +11,10 @@ import type { Keepalived } from './formats/keepalived.ts';
 export interface OwnCluster {
   /** One for each server that has files of its own. */
   configurations: [Configuration, ...Configuration[]];
-  /** Template fields that the user did not fill in, such as `{{ address }}` or CHANGEME. In `sources`, made-up values replace them. */
+  /**
+   * Template fields that the user did not fill in, such as `{{ address }}` or CHANGEME. In `sources`, made-up
+   * values replace them.
+   */
   placeholders: Line[];
   /** Files, lines and commands that were left out because they cannot be read. */
   unread: UnreadableError[];
@@ -24,7 +27,10 @@ export interface OwnCluster {
   secrets?: Collected['secrets'];
 }
 
-/** The configuration of one server. A field whose file was not given is undefined (`sbd`, `exports`, `nfsConf`: empty). */
+/**
+ * The configuration of one server. A field whose file was not given is undefined (`sbd`, `exports`,
+ * `nfsConf`: empty).
+ */
 export interface Configuration {
   /** The server's folder, archive or keepalived file; empty if all servers have the same files. */
   folder: string;

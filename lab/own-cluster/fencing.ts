@@ -11,7 +11,10 @@ export interface Sbd {
   at: Place;
   /** Empty if SBD uses only a watchdog. */
   disks: string[];
-  /** The watchdog timeout. If SBD uses disks, this is the value in their header. Undefined if the files do not show it. */
+  /**
+   * The watchdog timeout. If SBD uses disks, this is the value in their header. Undefined if the files do not
+   * show it.
+   */
   watchdog: Option | undefined;
   msgwait: Option | undefined;
 }
@@ -32,20 +35,29 @@ export function isFencingUnknown({ cib }: Configuration): boolean {
   return cib?.isPartial === true && propertyOf(cib.properties, 'fencing-enabled') === undefined;
 }
 
-/** Returns the property priority-fencing-delay; undefined if no resource has a priority, because Pacemaker then never waits. */
+/**
+ * Returns the property priority-fencing-delay; undefined if no resource has a priority, because Pacemaker
+ * then never waits.
+ */
 export function priorityDelayOf(configuration: Configuration): Option | undefined {
   const priorities = resourcesOf(configuration).map((each) => metaOf(configuration, each, 'priority'));
   const hasPriority = priorities.some((each) => (each?.value ?? '0') !== '0');
   return hasPriority ? optionOf(configuration.cib?.properties, 'priority-fencing-delay') : undefined;
 }
 
-/** Returns the property stonith-watchdog-timeout (or its newer name); undefined if Pacemaker does not rely on a watchdog. */
+/**
+ * Returns the property stonith-watchdog-timeout (or its newer name); undefined if Pacemaker does not rely on
+ * a watchdog.
+ */
 export function watchdogPropertyOf({ cib }: Configuration): Option | undefined {
   const option = propertyOf(cib?.properties ?? [], 'fencing-watchdog-timeout');
   return option === undefined || secondsOf(option.value) === 0 ? undefined : option;
 }
 
-/** Returns undefined if the servers do not run SBD. Pacemaker sets have-watchdog at run time, so only a live CIB has that property. */
+/**
+ * Returns undefined if the servers do not run SBD. Pacemaker sets have-watchdog at run time, so only a live
+ * CIB has that property.
+ */
 export function sbdOf(configuration: Configuration): Sbd | undefined {
   const { cib, sbd } = configuration;
   const devices = resourcesOf(configuration, 'fence').filter(isSbdDevice);
@@ -89,7 +101,10 @@ export function isStopped(configuration: Configuration, device: Resource): boole
   return metaOf(configuration, device, 'target-role')?.value.toLowerCase() === 'stopped';
 }
 
-/** Returns the ids of the devices in each fencing level of a node, in the order in which Pacemaker tries the levels. */
+/**
+ * Returns the ids of the devices in each fencing level of a node, in the order in which Pacemaker tries the
+ * levels.
+ */
 export function fencingLevelsOf({ cib }: Configuration, node: string): string[][] {
   const isNode = (name: string) => name.toLowerCase() === node.toLowerCase();
   const matches = (pattern: string) => pattern !== '' && unlessThrows(() => new RegExp(pattern).test(node));
@@ -113,7 +128,10 @@ export function delaySecondsFor(node: string, value = '0'): number {
   return secondsOf(own?.replace(/.*:/, '') ?? '0');
 }
 
-/** Returns the devices with which Pacemaker can fence a node, judging by their parameters, location bans and fencing levels. */
+/**
+ * Returns the devices with which Pacemaker can fence a node, judging by their parameters, location bans and
+ * fencing levels.
+ */
 export function devicesThatCanFence(configuration: Configuration, node: string, nodes: string[]): Resource[] {
   return devicesMeantFor(configuration, node, nodes, () => false);
 }
@@ -161,7 +179,10 @@ export function devicesMeantFor(
   return able.filter(({ id }) => levels.length === 0 || working.includes(id));
 }
 
-/** Returns true if a location constraint always bans its resource from a node. Of rules, only comparisons of node names count. */
+/**
+ * Returns true if a location constraint always bans its resource from a node. Of rules, only comparisons of
+ * node names count.
+ */
 export function bans(location: Element, node: string): boolean {
   const matches = ({ tag, attributes, children }: Element): boolean => {
     if (tag === 'rule')

@@ -15,7 +15,10 @@ export interface NamedNode {
 
 const asNode = ({ name, address, at }: Host): NamedNode => ({ name, addresses: [address], at });
 
-/** Returns every list of nodes in the files. DRBD's lists come first, because they must have the exact host names. */
+/**
+ * Returns every list of nodes in the files. DRBD's lists come first, because they must have the exact host
+ * names.
+ */
 export function nodeLists({ drbd, haCf, corosync, cib }: Configuration): NamedNode[][] {
   return [
     ...(drbd?.resources ?? []).map(({ hosts }) => hosts.map(asNode)),
@@ -44,7 +47,10 @@ export function clusterMembersOf({ haCf, corosync, cib }: Configuration): NamedN
   return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
 }
 
-/** Returns true if a server defines no DRBD resource of its own, and the others account for all replicas. It then presumably only votes. */
+/**
+ * Returns true if a server defines no DRBD resource of its own, and the others account for all replicas. It
+ * then presumably only votes.
+ */
 export function isWitness(server: Configuration, { configurations }: OwnCluster): boolean {
   const withDisk = configurations.filter(({ drbd, folder }) =>
     drbd?.resources.some(({ at }) => at.file.startsWith(`${folder}/`)),
@@ -66,18 +72,25 @@ export function corosyncNodes(corosync: Configuration['corosync']): NamedNode[] 
   });
 }
 
-/** Returns the ring0_addr of each Corosync node. It may be a host name, and some node lists identify their nodes in no other way. */
+/**
+ * Returns the ring0_addr of each Corosync node. It may be a host name, and some node lists identify their
+ * nodes in no other way.
+ */
 export function ringAddresses({ corosync }: Configuration): string[] {
   return sectionsOf(corosync, 'nodelist.node').flatMap(({ options }) => valueOf(options, 'ring0_addr') ?? []);
 }
 
-/** Returns the members that may be the same machine as `host`, which is one of the `hosts` of a DRBD resource. */
+/**
+ * Returns the members that may be the same machine as `host`, which is one of the `hosts` of a DRBD resource.
+ */
 export function membersOn(members: readonly NamedNode[], host: Host, hosts: readonly Host[]): NamedNode[] {
   const lists = [members, hosts].map((nodes) => nodes.map(({ name }) => name));
   return members.filter((each) => isSameMachine(each, asNode(host), lists));
 }
 
-/** Compares addresses as well as names, because a node's name in the cluster may differ from its host name. */
+/**
+ * Compares addresses as well as names, because a node's name in the cluster may differ from its host name.
+ */
 export function isSameMachine(one: NamedNode, other: NamedNode, lists: string[][] = []): boolean {
   return (
     isSameNode(one.name, other.name, lists) ||
@@ -92,8 +105,9 @@ export function shortName(host: string): string {
 }
 
 /**
- * Returns true if two names refer to the same machine. A name on an additional network often has a suffix, such as alpha-ring0.
- * But if one of the `lists` of nodes has both names, such as nas and nas-backup, or nas.east and nas.west, they are two machines.
+ * Returns true if two names refer to the same machine. A name on an additional network often has a suffix,
+ * such as alpha-ring0. But if one of the `lists` of nodes has both names, such as nas and nas-backup, or
+ * nas.east and nas.west, they are two machines.
  */
 export function isSameNode(one: string, other: string, lists: string[][] = []): boolean {
   const [a, b] = [shortName(one), shortName(other)];

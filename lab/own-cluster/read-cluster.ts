@@ -119,7 +119,8 @@ async function readConfiguration(
         (source.kind === 'drbd' && isOwn && !backupPath.test(source.file)) ||
         (source.kind === first.kind && hasNonstandardName(first)) ||
         (isScript(source) && isScript(first));
-      // If it is unclear which of the two files is in use, the audit is incomplete (`unchecked`). A `skipped` file only gets a note.
+      // If it is unclear which of the two files is in use, the audit is incomplete (`unchecked`). A `skipped`
+      // file only gets a note.
       (isAmbiguous ? report.unchecked : skipped).push({
         text: `${first.file} is read instead of this file`,
         at: firstLineOf(source.file),
@@ -143,7 +144,10 @@ async function readConfiguration(
   };
   const pacemakerFiles = pacemakerKinds.flatMap(all);
   const [pacemaker, ...later] = keepOnly(choosePacemakerSources(pacemakerFiles), pacemakerFiles);
-  /** Reads the DRBD files. If drbdadm refuses a file, tries again without that file, because the others may be fine. */
+  /**
+   * Reads the DRBD files. If drbdadm refuses a file, tries again without that file, because the others may be
+   * fine.
+   */
   const readDrbdFiles = async (): Promise<Drbd | undefined> => {
     const sources = all('drbd').toSorted(
       (a, b) => Number(hasNonstandardName(a)) - Number(hasNonstandardName(b)),
@@ -158,7 +162,8 @@ async function readConfiguration(
       const drbd = await readDrbd(sources, tools);
       for (const { text, at } of drbd.missing) {
         const reason = `the included file ${text} is missing`;
-        // The missing file is usually the package's unchanged global_common.conf, so a twin can be built without it.
+        // The missing file is usually the package's unchanged global_common.conf, so a twin can be built
+        // without it.
         if (drbd.resources.length > 0) report.unchecked.push({ text: asSentence(reason).slice(0, -1), at });
         else unread.push(unreadable(at, reason, 'copy it from the server'));
       }

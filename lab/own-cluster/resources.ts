@@ -56,7 +56,10 @@ export function managerOf(
   return keepalived?.instances.length ? 'keepalived' : undefined;
 }
 
-/** Returns the lists of resources that heartbeat or keepalived start together: the lines of haresources, or the VRRP instances. */
+/**
+ * Returns the lists of resources that heartbeat or keepalived start together: the lines of haresources, or
+ * the VRRP instances.
+ */
 export function resourceLinesOf(configuration: Configuration): ResourceLine[] {
   const manager = managerOf(configuration);
   if (manager === 'heartbeat') return configuration.haresources ?? [];
@@ -75,7 +78,10 @@ export function paramsOf(configuration: Configuration, kind: ResourceKind, ...na
   return resourcesOf(configuration, kind).flatMap(({ params }) => optionOf(params, ...names) ?? []);
 }
 
-/** How the resources of a configuration depend on each other. Cached, because it is slow to compute for a large cluster. */
+/**
+ * How the resources of a configuration depend on each other. Cached, because it is slow to compute for a
+ * large cluster.
+ */
 interface Graph {
   /** For the id of each primitive, group and clone, the primitives that it stands for. */
   members: Map<string, Resource[]>;
@@ -148,7 +154,10 @@ export function startedBefore(configuration: Configuration, resource: Resource):
   return reachable(resource, graphOf(configuration).before);
 }
 
-/** Returns the resource and those that move with it, in start order. Each of them yields the same array object (===). */
+/**
+ * Returns the resource and those that move with it, in start order. Each of them yields the same array object
+ * (===).
+ */
 export function movingWith(configuration: Configuration, resource: Resource): Resource[] {
   const { beside, together } = graphOf(configuration);
   if (!together.has(resource)) {
@@ -204,7 +213,10 @@ export function monitorsOf({ operations }: Resource): { seconds: number; role: s
     .filter(({ seconds }) => seconds !== 0);
 }
 
-/** Returns a meta attribute from the resource itself, or else from its group or clone, or else from the defaults. */
+/**
+ * Returns a meta attribute from the resource itself, or else from its group or clone, or else from the
+ * defaults.
+ */
 export function metaOf({ cib }: Configuration, resource: Resource, name: string): Option | undefined {
   const inherited = resource.parents.toReversed().flatMap(({ meta }) => meta);
   return optionOf([...(cib?.defaults ?? []), ...inherited, ...resource.meta], name);

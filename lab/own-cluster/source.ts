@@ -5,7 +5,10 @@ import type { Kind } from './input/file-kinds.ts';
 export interface Source {
   /** The path relative to the folder or archive that was given. */
   file: string;
-  /** For a here-document: the path that it is written to. `file` is then the script, whose other lines are blank in `text`. */
+  /**
+   * For a here-document: the path that it is written to. `file` is then the script, whose other lines are
+   * blank in `text`.
+   */
   path?: string;
   kind: Kind;
   text: string;
@@ -62,7 +65,10 @@ export function uncommented(line: string): string {
   return line.replace(/"[^"]*"|#.*/g, (found) => (found.startsWith('#') ? '' : found));
 }
 
-/** Returns the lines that are not empty: trimmed, without comments, and joined where one ends with a backslash. */
+/**
+ * Returns the lines that are not empty: trimmed, without comments, and joined where one ends with a
+ * backslash.
+ */
 export function statementsOf(source: Pick<Source, 'file' | 'text'> | Line[], clean = uncommented): Line[] {
   const statements: Line[] = [];
   for (const { text, at } of Array.isArray(source) ? source : linesOf(source)) {
@@ -91,7 +97,10 @@ export function isOff(value: string | undefined): boolean {
   return /^(?:off|no?|false|0)$/i.test(value ?? '');
 }
 
-/** Parses a time of heartbeat or Pacemaker, such as 500ms, 10, 2min or PT1M30S; NaN if the value is not a time. */
+/**
+ * Parses a time of heartbeat or Pacemaker, such as 500ms, 10, 2min or PT1M30S; NaN if the value is not a
+ * time.
+ */
 export function secondsOf(value: string): number {
   const [iso, days = 0, hours = 0, minutes = 0, seconds = 0] =
     /^P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/.exec(value) ?? [];

@@ -1,7 +1,9 @@
 import type { Configuration } from './cluster.ts';
 import { linesOf, valueOf, type Option } from './source.ts';
 
-/** Matches a version as rpm -qa, dpkg -l, /proc/drbd, os-release and the sysinfo.txt of crm report write it. */
+/**
+ * Matches a version as rpm -qa, dpkg -l, /proc/drbd, os-release and the sysinfo.txt of crm report write it.
+ */
 const versionPattern = (names: string): RegExp =>
   new RegExp(String.raw`^(?:ii\s+)?(?:${names})(?:-|:?\s+)(?:\d:)?(\d+(?:\.\d+)+)`, 'i');
 const patterns = {
@@ -35,7 +37,9 @@ export function versionOf(configuration: Configuration, software: Software): str
   return valueOf(versionsOf(configuration), software);
 }
 
-/** Returns the installed DRBD version (8.4 or 9) if it is known, or else the versions that accept the files. */
+/**
+ * Returns the installed DRBD version (8.4 or 9) if it is known, or else the versions that accept the files.
+ */
 export function possibleDrbdVersions(configuration: Configuration): string[] {
   const installed = versionOf(configuration, 'DRBD');
   if (installed === undefined) return configuration.drbd?.versions ?? ['8.4', '9'];

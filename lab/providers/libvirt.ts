@@ -18,8 +18,8 @@ export function libvirtProvider({ home, boxFor, packages }: BoxProviderOptions):
     emulated: async (platform, progress, signal) => {
       const chosen = kvmChoice();
       if (chosen !== undefined) return chosen === 'off';
-      // Testing KVM needs a kernel from a system image, and access to /dev/kvm. If this user has no access, libvirt may still
-      // have it, so go by the CPU flags instead.
+      // Testing KVM needs a kernel from a system image, and access to /dev/kvm. If this user has no access,
+      // libvirt may still have it, so go by the CPU flags instead.
       const device = await kvmDevice();
       if (device === 'no permission') return !hasVirtualisation();
       const isFromSystemImage =

@@ -86,8 +86,8 @@ export function qemuProvider(options: QemuOptions): Provider {
 }
 
 /**
- * Stops all of this user's machines and fabrics, including base machines that are still booting, wherever their labs are stored. Removes
- * their runtime folders, and the leftovers of killed builds in the cache.
+ * Stops all of this user's machines and fabrics, including base machines that are still booting, wherever
+ * their labs are stored. Removes their runtime folders, and the leftovers of killed builds in the cache.
  * @returns the state folders of the labs that were stopped
  */
 export async function endEverything(): Promise<string[]> {
@@ -161,7 +161,8 @@ async function restore(
   const place = await placeOf(options.home, request, machines);
   return await progress.step('restore the frozen lab', async () => {
     for (const { name } of request.topology.nodes) await endMachine(machineSockets(place.runtime, name));
-    // Restart the fabric (the virtual switch), so that its clock starts at 0 and it has no rules or learned addresses.
+    // Restart the fabric (the virtual switch), so that its clock starts at 0 and it has no rules or learned
+    // addresses.
     await stopFabric(place.runtime);
     ensureMemory(request);
     await writeMachines(place.state, machines);
@@ -183,8 +184,8 @@ async function withPossibleFlushes(
 }
 
 /**
- * Starts the fabric and the machines, connects to them, and sets their clocks and random seeds. If that fails, everything is stopped
- * again. Also removes the rules that a killed command left in the fabric.
+ * Starts the fabric and the machines, connects to them, and sets their clocks and random seeds. If that
+ * fails, everything is stopped again. Also removes the rules that a killed command left in the fabric.
  */
 async function startAll(place: LabPlace, signal: AbortSignal, start: () => Promise<void>): Promise<Lab> {
   let lab: Lab | undefined;

@@ -2,8 +2,8 @@ import { hintForHostProblem } from '../machines/host/problems.ts';
 import { CommandError, HostError, InfrastructureError } from '../util/errors.ts';
 
 /**
- * Returns a handler for `catch` that rethrows the error of a restore. If the host is at fault, it becomes a HostError, so that the
- * frozen cluster `name` is not replaced.
+ * Returns a handler for `catch` that rethrows the error of a restore. If the host is at fault, it becomes a
+ * HostError, so that the frozen cluster `name` is not replaced.
  */
 export function blamingTheHost(name: string): (error: unknown) => never {
   return (error) => {

@@ -37,11 +37,17 @@ export interface VagrantProviderOptions {
   box: (platform: Platform, progress: Progress, signal: AbortSignal, emulated: boolean) => Promise<Box>;
 }
 
-/** Returns true for a port that lab's Vagrantfile or its `auto_correct` may have chosen. Other ports come from a user's `config.ssh.port`. */
+/**
+ * Returns true for a port that lab's Vagrantfile or its `auto_correct` may have chosen. Other ports come from
+ * a user's `config.ssh.port`.
+ */
 const isForwardedPort = (port: number): boolean =>
   (port >= 20_000 && port < 30_000) || (port >= 2200 && port <= 2250);
 
-/** Runs labs on machines that Vagrant makes. Power, cables and snapshots are controlled through virsh or VBoxManage. */
+/**
+ * Runs labs on machines that Vagrant makes. Power, cables and snapshots are controlled through virsh or
+ * VBoxManage.
+ */
 export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProviderOptions): Provider {
   const idsOf = async ({ name, topology }: LabRequest): Promise<MachineId[]> => {
     const found: MachineId[] = [];
@@ -79,13 +85,15 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
   };
 
   const open = async (setup: VagrantSetup, options?: { checkEveryMs: number }): Promise<Lab> => {
-    // Vagrant changes a port that is in use when it starts a machine, and restoring a snapshot changes it back.
+    // Vagrant changes a port that is in use when it starts a machine, and restoring a snapshot changes it
+    // back.
     for (const [node, id] of setup.ids) {
       const ssh = setup.state.nodes[node]?.ssh;
       if (ssh !== undefined && isForwardedPort(ssh.port))
         ssh.port = (await hypervisor.sshPort?.(id)) ?? ssh.port;
     }
-    // Start the fencing process if it is not running, e.g. because the machines were started with plain `vagrant up`.
+    // Start the fencing process if it is not running, e.g. because the machines were started with plain
+    // `vagrant up`.
     await startFencing(setup.directory, fenceConfigOf(setup));
     return openVagrantLab(setup, options);
   };
@@ -119,7 +127,8 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
     resumesUp: true,
     up: async (request, progress, signal) => {
       const directory = join(home, request.name);
-      // If the state file exists, the machines may already be provisioned, so replace them. Otherwise resume creating them.
+      // If the state file exists, the machines may already be provisioned, so replace them. Otherwise resume
+      // creating them.
       if ((await readState(directory, hypervisor.name, request.topology)) !== undefined)
         await progress.step('remove the old machines', (inner) =>
           destroyMachines(directory, { progress: inner, signal }),
@@ -165,7 +174,8 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       const ids = await idsOf(request);
       if (setup === undefined || !(await hypervisor.hasSnapshot(ids, snapshot))) return undefined;
       return await progress.step('restore the snapshot of all nodes', async () => {
-        // Restart the fencing process: its SSH sessions would not survive the restore, and it might exit while all machines are off.
+        // Restart the fencing process: its SSH sessions would not survive the restore, and it might exit
+        // while all machines are off.
         await stopFencing(setup.directory);
         await hypervisor.restoreSnapshot(ids, snapshot).catch(blamingTheHost(request.name));
         return await openAndWait(setup, signal);

@@ -3,8 +3,9 @@ import type { RunRecord } from './record.ts';
 import type { TimelineEvent } from './events/timeline.ts';
 
 /**
- * Hashes every event, write, lock request and stall of a run, to the microsecond, to check whether two runs were identical.
- * Leaves out anything that depends on the host, on earlier runs, or on how this version of lab words and explains a run.
+ * Hashes every event, write, lock request and stall of a run, to the microsecond, to check whether two runs
+ * were identical. Leaves out anything that depends on the host, on earlier runs, or on how this version of
+ * lab words and explains a run.
  */
 export function digestOf(record: RunRecord): string {
   const { clients, windows, locks, durationMs } = record;
@@ -19,12 +20,18 @@ export function digestOf(record: RunRecord): string {
   return shortHash(JSON.stringify(happened), 16);
 }
 
-/** Returns the events without `client-tries` and `write-hangs`, which follow from other data and which older records lack. */
+/**
+ * Returns the events without `client-tries` and `write-hangs`, which follow from other data and which older
+ * records lack.
+ */
 export function observedIn({ events }: RunRecord): TimelineEvent[] {
   return events.filter(({ kind }) => kind !== 'client-tries' && kind !== 'write-hangs');
 }
 
-/** Returns a key for comparing events. It omits the text of events from lab and its writers (`probe`), which may be reworded. */
+/**
+ * Returns a key for comparing events. It omits the text of events from lab and its writers (`probe`), which
+ * may be reworded.
+ */
 export function eventKey({ atMs, source, kind, node, subject, text, command }: TimelineEvent): string {
   return JSON.stringify([atMs, kind, node, subject, source === 'lab' || source === 'probe' ? command : text]);
 }

@@ -1,8 +1,9 @@
 import type { RunRecord } from './record.ts';
 
 /**
- * Returns the kind of host of a run: accelerator, CPU model and number of cores, e.g. `tcg / Intel(R) Xeon(R) Processor / 2 cores`.
- * Runs on different kinds of host are never compared. A part that the record lacks is `unknown`.
+ * Returns the kind of host of a run: accelerator, CPU model and number of cores, e.g.
+ * `tcg / Intel(R) Xeon(R) Processor / 2 cores`. Runs on different kinds of host are never compared. A part
+ * that the record lacks is `unknown`.
  */
 export function hostClassOf({ accelerator, host }: Pick<RunRecord, 'accelerator' | 'host'>): string {
   // In virtual time, figures depend on the modelled hardware instead of the host. Older records lack `mips`.

@@ -2,7 +2,10 @@ import type { RunSummary } from './run-summary.ts';
 
 type Settings = RunSummary['settings'];
 
-/** A setting with one of these values is not stored, so that new runs stay comparable with runs from before the setting existed. */
+/**
+ * A setting with one of these values is not stored, so that new runs stay comparable with runs from before
+ * the setting existed.
+ */
 export const impliedSettings: Settings = {
   system: 'debian-12',
   recommended: false,
@@ -11,8 +14,8 @@ export const impliedSettings: Settings = {
 };
 
 /**
- * Like `impliedSettings`, but each entry applies to only one stack and its variants. The stack is recognised by the entry's key,
- * which is a setting that no other stack has.
+ * Like `impliedSettings`, but each entry applies to only one stack and its variants. The stack is recognised
+ * by the entry's key, which is a setting that no other stack has.
  */
 const impliedByStack: Readonly<Record<string, Settings>> = {
   // pacemaker-centos7
@@ -33,7 +36,10 @@ function impliedFor(settings: Settings): Settings {
   return { ...impliedSettings, ...stackSpecific };
 }
 
-/** Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was not overridden. */
+/**
+ * Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was
+ * not overridden.
+ */
 export function differsBetweenFiles(settings: Settings, name: string): boolean {
   // In that case, each server keeps its value as written, and the setting shows just one of those values.
   // The pseudo-setting `asWritten` lists such settings, e.g. `deadtime=10; keepalive=2`.
@@ -46,8 +52,8 @@ export function withImplied(settings: Settings): Settings {
 }
 
 /**
- * Removes the settings that have their implied value. Keeps those that override recommended=on, e.g. heartbeat.dopd=false,
- * because a rerun would otherwise switch dopd on.
+ * Removes the settings that have their implied value. Keeps those that override recommended=on, e.g.
+ * heartbeat.dopd=false, because a rerun would otherwise switch dopd on.
  */
 export function withoutImplied(settings: Settings, recommended: Settings = {}): Settings {
   const implied = impliedFor(settings);

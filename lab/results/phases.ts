@@ -9,16 +9,22 @@ export interface PhaseFacts {
   label: string;
   /** The condition that ends the phase, as part of a sentence. */
   endsWhen: string;
-  /** The line that marks the end of the phase in a timeline (default: `endsWhen`). `{node}` is where it happened, `{subject}` what the event is about. */
+  /**
+   * The line that marks the end of the phase in a timeline (default: `endsWhen`). `{node}` is where it
+   * happened, `{subject}` what the event is about.
+   */
   happens?: string;
   /** Number of its colour, 1 to 8. Phases that usually follow each other have different ones. */
   colour: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
   /**
-   * The earliest of these events ends the phase. With `[]`, the end is derived from the cluster's state instead.
-   * If the field is omitted, the phase lasts until the stall ends, unless the stack passes its own `ends` to `phase()`.
+   * The earliest of these events ends the phase. With `[]`, the end is derived from the cluster's state
+   * instead. If the field is omitted, the phase lasts until the stall ends, unless the stack passes its own
+   * `ends` to `phase()`.
    */
   ends?: readonly Ending[];
-  /** The settings that can determine the length of the phase. The first one that the stack has is reported. */
+  /**
+   * The settings that can determine the length of the phase. The first one that the stack has is reported.
+   */
   settings?: readonly string[];
   /** Set for a phase in which the service runs, but the client's next write has not been acknowledged yet. */
   ofClient?: true;
@@ -76,7 +82,8 @@ const table = {
     ends: [],
   },
 
-  // a planned move of the service; `held-up` is the part of the stall before the move began, e.g. because of a resync
+  // a planned move of the service; `held-up` is the part of the stall before the move began, e.g. because of
+  // a resync
   'held-up': {
     label: 'wait before the move',
     endsWhen: 'the move is ordered',
@@ -250,7 +257,8 @@ const table = {
     ends: [],
   },
 
-  // the service runs, but the client still waits; `arp` is not `ofClient`, because announcing the address is the cluster's job
+  // the service runs, but the client still waits; `arp` is not `ofClient`, because announcing the address is
+  // the cluster's job
   arp: {
     label: 'stale ARP entry',
     endsWhen: 'the client learns the new MAC address',
@@ -312,7 +320,10 @@ export function phaseLabel(name: string): string {
   return phaseFacts(name)?.label ?? name;
 }
 
-/** A phase can occur twice in a stall. For comparisons, this merges phases of the same name and sums their times. */
+/**
+ * A phase can occur twice in a stall. For comparisons, this merges phases of the same name and sums their
+ * times.
+ */
 export function summedByName<P extends { name: string; seconds: number | null }>(all: readonly P[]): P[] {
   const byName = new Map<string, P>();
   for (const phase of all) {
@@ -323,7 +334,10 @@ export function summedByName<P extends { name: string; seconds: number | null }>
   return [...byName.values()];
 }
 
-/** Returns the colour number of a phase, 1 to 8. For a phase that is not in the table, it is derived from the name. */
+/**
+ * Returns the colour number of a phase, 1 to 8. For a phase that is not in the table, it is derived from the
+ * name.
+ */
 export function phaseColour(name: string): number {
   const sum = Array.from(name).reduce((total, letter) => total + letter.charCodeAt(0), 0);
   return phaseFacts(name)?.colour ?? 1 + (sum % 8);

@@ -31,7 +31,9 @@ export const Phase = z.strictObject({
   evidence: z.string(),
   /** Accuracy of its length. */
   uncertaintyMs: z.number().nonnegative(),
-  /** The id of its cause, e.g. `failed-action`. It is absent if the cause is not known, and in older records. */
+  /**
+   * The id of its cause, e.g. `failed-action`. It is absent if the cause is not known, and in older records.
+   */
   cause: z.string().optional(),
   ...phaseTimerFields,
 });
@@ -121,7 +123,10 @@ export const ReadBack = z.strictObject({
   examples: z.array(z.int()),
   /** All lost or damaged sequence numbers, as `[first, last]` ranges. Absent in older records. */
   missing: z.array(z.tuple([z.int(), z.int()])).optional(),
-  /** True if the reader is a replica that is not UpToDate. The writes that it lacks may still arrive, so they do not count as lost. */
+  /**
+   * True if the reader is a replica that is not UpToDate. The writes that it lacks may still arrive, so they
+   * do not count as lost.
+   */
   cutOff: z.boolean().optional(),
 });
 export type ReadBack = z.infer<typeof ReadBack>;
@@ -140,7 +145,10 @@ export const ClientResult = z.strictObject({
   acknowledged: z.int().nonnegative(),
   /** The number of failed writes for each error, e.g. `EIO` or `HTTP503`. */
   errors: z.record(z.string(), z.int().positive()),
-  /** Acknowledged writes that at least one reader did not find, ignoring replicas that are not UpToDate; null if they could not be read back. */
+  /**
+   * Acknowledged writes that at least one reader did not find, ignoring replicas that are not UpToDate; null
+   * if they could not be read back.
+   */
   lost: z.int().nonnegative().nullable(),
   /** Like `lost`, but for writes that were found altered. */
   damaged: z.int().nonnegative().nullable(),
@@ -180,8 +188,9 @@ export type FaultResult = z.infer<typeof FaultResult>;
 /** A period in which a node held the service. */
 export const HoldingPeriod = z.strictObject({
   /**
-   * How that was seen. `address`: the node had the service address, or in older records sent frames with it. `announcement`:
-   * it announced the address by ARP. `service`: it sent data from the port of the service. `replica`: it was primary in DRBD, or mounted a shared disk.
+   * How that was seen. `address`: the node had the service address, or in older records sent frames with it.
+   * `announcement`: it announced the address by ARP. `service`: it sent data from the port of the service.
+   * `replica`: it was primary in DRBD, or mounted a shared disk.
    */
   of: z.enum(['address', 'announcement', 'service', 'replica']),
   node: z.string(),
@@ -227,7 +236,10 @@ export const FinalState = z.strictObject({
 });
 export type FinalState = z.infer<typeof FinalState>;
 
-/** The random wait before the first fault, which makes repeated runs hit different moments of the heartbeat interval. */
+/**
+ * The random wait before the first fault, which makes repeated runs hit different moments of the heartbeat
+ * interval.
+ */
 export const FaultDelay = z.strictObject({
   /** Determines the wait, together with the scenario and `run`. */
   seed: z.int().nonnegative(),
@@ -278,7 +290,10 @@ export const NfsLock = z.strictObject({
   /** When the contender first got the lock while the holder still held it. */
   lostMs: z.number().nullable(),
   releasedMs: z.number().nullable(),
-  /** The contender's requests. `result`: `refused`, `granted`, `disputed` (F_GETLK and F_SETLK disagree), or an errno name. */
+  /**
+   * The contender's requests. `result`: `refused`, `granted`, `disputed` (F_GETLK and F_SETLK disagree), or
+   * an errno name.
+   */
   tries: z.array(z.strictObject({ startMs: z.number(), endMs: z.number(), result: z.string() })),
 });
 export type NfsLock = z.infer<typeof NfsLock>;
@@ -327,12 +342,18 @@ export const RunRecord = z.strictObject({
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   /** The random wait before the first fault; null if there was none. */
   blow: FaultDelay.nullable(),
-  /** The longest stall in the first window, e.g. the failover; null if none was measured. A later window may have a longer one. */
+  /**
+   * The longest stall in the first window, e.g. the failover; null if none was measured. A later window may
+   * have a longer one.
+   */
   stallSeconds: z.number().nonnegative().nullable(),
   clients: z.array(ClientResult),
   /** The user's own client and the load, if there was one. */
   applications: z.array(Application).optional(),
-  /** Set for NFS records before version 8: their writer could hide the loss of up to this many writes per client. */
+  /**
+   * Set for NFS records before version 8: their writer could hide the loss of up to this many writes per
+   * client.
+   */
   unseenLoss: z.int().positive().optional(),
   /** In the order of their injection. */
   faults: z.array(FaultResult),
@@ -345,7 +366,10 @@ export const RunRecord = z.strictObject({
   final: FinalState.nullable(),
   checks: z.array(CheckResult),
   events: z.array(TimelineEvent),
-  /** Additional log lines that a report may quote. For older records, they are read from the log files in the run's folder. */
+  /**
+   * Additional log lines that a report may quote. For older records, they are read from the log files in the
+   * run's folder.
+   */
   logs: z.array(TimelineEvent).optional(),
   /** Present if the machines were inspected during an outage. */
   inspections: Inspections.optional(),
@@ -354,10 +378,11 @@ export const RunRecord = z.strictObject({
   /** For each node, the versions of its system, kernel, modules and packages. */
   versions: z.record(z.string(), z.record(z.string(), z.string())),
   /**
-   * The host: `os`, `cpu`, `cores`, `memoryMib`. Its load: `loadAverage`, `busy`, `steal`. Versions: `node`, `qemu`,
-   * `libvirt`, `virtualbox`, `vagrant`, `box`. `image` is the hash of the definition of the system image, and `imageBuild`
-   * names its build. `frames` says whether the fabric or the guests saw the network. In virtual time, `mips` and `flushMs` are
-   * the modelled hardware, and `observer` is the version of lab's monitoring commands, which affect the guests' timing.
+   * The host: `os`, `cpu`, `cores`, `memoryMib`. Its load: `loadAverage`, `busy`, `steal`. Versions: `node`,
+   * `qemu`, `libvirt`, `virtualbox`, `vagrant`, `box`. `image` is the hash of the definition of the system
+   * image, and `imageBuild` names its build. `frames` says whether the fabric or the guests saw the network.
+   * In virtual time, `mips` and `flushMs` are the modelled hardware, and `observer` is the version of lab's
+   * monitoring commands, which affect the guests' timing.
    */
   host: z.record(z.string(), z.string()),
   /** null if the host's load was not monitored, as in virtual time. */

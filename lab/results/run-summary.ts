@@ -35,7 +35,10 @@ export const RunSummary = z.strictObject({
   stallSeconds: z.number().nonnegative().nullable(),
   /** The phases of the first window. */
   phases: z.array(PhaseSummary),
-  /** The other windows, e.g. the failback. If there are several services, all windows follow again for each additional one. */
+  /**
+   * The other windows, e.g. the failback. If there are several services, all windows follow again for each
+   * additional one.
+   */
   windows: z.array(
     z.strictObject({
       name: z.string(),
@@ -47,7 +50,10 @@ export const RunSummary = z.strictObject({
   budgets: z.array(z.number().positive()),
   /** Failed operations of all clients by errno. */
   errors: z.record(z.string(), z.int().positive()),
-  /** Acknowledged writes of all clients that are missing; null if none is known to be missing, but some could not be read back. */
+  /**
+   * Acknowledged writes of all clients that are missing; null if none is known to be missing, but some could
+   * not be read back.
+   */
   lost: z.int().nonnegative().nullable(),
   damaged: z.int().nonnegative().nullable(),
   /** How many lost writes of all clients an older NFS writer could hide. */

@@ -43,7 +43,10 @@ export interface Pruning {
   leftovers: string[];
 }
 
-/** A results folder: runs, their records and the index of them. Several processes may use one at the same time. */
+/**
+ * A results folder: runs, their records and the index of them. Several processes may use one at the same
+ * time.
+ */
 export interface Store {
   readonly folder: string;
   read(): Promise<StoreContents>;
@@ -63,9 +66,15 @@ export interface Store {
    * @returns its folder
    */
   begin(facts: RunRecord, files: RunExtras['files']): Promise<string>;
-  /** Replaces the facts of a run with its judged record, and adds it to the index. @throws HostError; the facts are kept */
+  /**
+   * Replaces the facts of a run with its judged record, and adds it to the index.
+   * @throws HostError; the facts are kept
+   */
   finish(record: RunRecord, night: string | null): Promise<{ note?: string }>;
-  /** Adds a run to the index; its folder must already exist. @throws HostError if the index cannot be written */
+  /**
+   * Adds a run to the index; its folder must already exist.
+   * @throws HostError if the index cannot be written
+   */
   add(record: RunRecord, night?: string | null): Promise<void>;
   /** Rebuilds the index from the folders of the runs. */
   rebuild(): Promise<StoreContents>;

@@ -64,14 +64,18 @@ export function phasesOf({ phases }: Pick<RunRecord, 'phases'>): PhaseSummary[] 
   }));
 }
 
-/** Keys in the result of `versionsOfRun`: the host's entry, which sits next to the nodes' entries, and two keys within that entry. */
+/**
+ * Keys in the result of `versionsOfRun`: the host's entry, which sits next to the nodes' entries, and two
+ * keys within that entry.
+ */
 export const hostKey = 'the host';
 export const observerKey = "lab's way of observing";
 export const provisioningKey = 'cluster provisioned';
 
 /**
- * Returns the software versions of all nodes. In virtual time, adds everything else that affects the figures: QEMU, the build of the system
- * image, and the provisioning time, because a reprovisioned cluster behaves slightly differently.
+ * Returns the software versions of all nodes. In virtual time, adds everything else that affects the figures:
+ * QEMU, the build of the system image, and the provisioning time, because a reprovisioned cluster behaves
+ * slightly differently.
  */
 export function versionsOfRun(
   record: Pick<RunRecord, 'accelerator' | 'host' | 'lab' | 'versions'>,
@@ -102,7 +106,10 @@ function errorsOf(clients: readonly ClientResult[]): Record<string, number> {
   return Object.fromEntries(Object.entries(sums).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Adds up the known counts, so that one unknown count does not hide another client's loss. Returns null instead of an uncertain 0. */
+/**
+ * Adds up the known counts, so that one unknown count does not hide another client's loss. Returns null
+ * instead of an uncertain 0.
+ */
 function sumOfKnown(counts: readonly (number | null)[]): number | null {
   const total = sum(counts.map((count) => count ?? 0));
   return total === 0 && (counts.length === 0 || counts.includes(null)) ? null : total;

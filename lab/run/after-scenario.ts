@@ -61,7 +61,8 @@ export async function takeFinalReadings(run: EndingRun, readings: FinalReadings)
   await run.progress.step('check the file lock', () => session.checkLock(lockTimeoutMs, run.signal));
   readings.readBacks = await readBack(run, data, hasMoved);
 
-  // If the service has moved since the writers stopped, read back again. Waiting for such a move up front would slow every run.
+  // If the service has moved since the writers stopped, read back again. Waiting for such a move up front
+  // would slow every run.
   const hasMovedLate = isAtRest && hasMoved();
   if (hasMovedLate) {
     isAtRest = await opened.finishMove();
@@ -89,7 +90,8 @@ export async function waitForClients(stage: Stage, progress: Progress): Promise<
 }
 
 /**
- * Keeps the clients running through a takeover or a stall that has outlasted the scenario, so that it is measured in full.
+ * Keeps the clients running through a takeover or a stall that has outlasted the scenario, so that it is
+ * measured in full.
  * @returns false if the cluster does not come to rest
  */
 async function letClientsFinish(run: EndingRun): Promise<boolean> {
@@ -115,7 +117,10 @@ function hasStalledAfterLastWindow(writer: RunningWriter, { spec, opened, journa
   return !away && isStalled && lastAcknowledgedMs > lastWindowEndMs - stallMs;
 }
 
-/** Ends a run whose service keeps restarting. Every request to that service would only run into its time limit. */
+/**
+ * Ends a run whose service keeps restarting. Every request to that service would only run into its time
+ * limit.
+ */
 async function giveUpOnLoop(run: EndingRun, readings: FinalReadings): Promise<void> {
   await run.session.stopWriters({ hurry: true });
   await run.session.checkLock(lockAnswerInLoopMs, run.signal);
@@ -124,7 +129,10 @@ async function giveUpOnLoop(run: EndingRun, readings: FinalReadings): Promise<vo
   await readFinalState(run, readings, false);
 }
 
-/** Returns null if the data cannot be read because the cluster has not recovered, or because the service has moved. */
+/**
+ * Returns null if the data cannot be read because the cluster has not recovered, or because the service has
+ * moved.
+ */
 function readBack(
   { spec, lab, hasRecovered, progress, signal }: EndingRun,
   data: readonly WriterData[],

@@ -12,12 +12,15 @@ import { waitFor, type PollResult } from '../util/time/wait.ts';
 import type { StartWatch } from './failed-start.ts';
 
 const secretBytes = 16;
-/** Following the logs shifts the timing of a start in virtual time, so it is done only if a wait takes unusually long. */
+/**
+ * Following the logs shifts the timing of a start in virtual time, so it is done only if a wait takes
+ * unusually long.
+ */
 export const usualWaitMs = 30_000;
 
 /**
- * Returns a hex value for each of a stack's secrets. In virtual time the value is derived from the name instead of being random, because
- * building a cluster twice must give the same result.
+ * Returns a hex value for each of a stack's secrets. In virtual time the value is derived from the name
+ * instead of being random, because building a cluster twice must give the same result.
  */
 export function secretsOf(names: readonly string[]): Secrets {
   const bytesOf = (name: string): Buffer =>
@@ -26,8 +29,10 @@ export function secretsOf(names: readonly string[]): Secrets {
 }
 
 /**
- * Applies the steps of a plan in order. Each step runs on its nodes in parallel, and is aborted on all of them if it fails on one.
- * @param watch starts following the servers' logs as soon as a wait step loses contact with its node, suspects a failure or takes long
+ * Applies the steps of a plan in order. Each step runs on its nodes in parallel, and is aborted on all of
+ * them if it fails on one.
+ * @param watch starts following the servers' logs as soon as a wait step loses contact with its node,
+ *   suspects a failure or takes long
  * @throws StartError or another InfrastructureError for the first step that fails
  */
 export async function applyPlan(
@@ -100,7 +105,8 @@ async function applyWait(
         seen ||= messageOf(error);
         throw error;
       });
-  // `step.hopeless` runs diagnostic commands through `ask` once it suspects a failure, so the logs are needed from then on.
+  // `step.hopeless` runs diagnostic commands through `ask` once it suspects a failure, so the logs are needed
+  // from then on.
   const ask = async (command: string): Promise<string | undefined> => {
     followLogs();
     const { status, stdout } = await exec(command);

@@ -40,7 +40,10 @@ export interface RunMaterial extends Pick<
   logs: ReadonlyMap<string, string>;
 }
 
-/** Adds what only the stack knows about each stall: its prediction, and in virtual time the tighter budget that follows from its phases. */
+/**
+ * Adds what only the stack knows about each stall: its prediction, and in virtual time the tighter budget
+ * that follows from its phases.
+ */
 export function withExpectations(facts: RunRecord, { spec, lab, stage, earlier }: RunMaterial): RunRecord {
   const { stack, settings } = spec;
   const windows = withPhases(facts).windows.map((window, n) => {
@@ -55,7 +58,10 @@ export function withExpectations(facts: RunRecord, { spec, lab, stage, earlier }
   return { ...facts, windows, phases: windows[0]?.phases ?? [] };
 }
 
-/** Returns what was seen in a run: its events, writes, stalls and inspections. Nothing is explained or judged yet. */
+/**
+ * Returns what was seen in a run: its events, writes, stalls and inspections. Nothing is explained or judged
+ * yet.
+ */
 export function recordOfFacts(material: RunMaterial): RunRecord {
   const { spec, scenario, lab, journal, data, stage, hostFacts, inspections } = material;
   const { stack, settings } = spec;
@@ -280,7 +286,10 @@ function lockEvents(lock: RunRecord['locks']): TimelineEvent[] {
   ];
 }
 
-/** Returns how the other nodes noticed a fault: the first events from replication and from the cluster manager. */
+/**
+ * Returns how the other nodes noticed a fault: the first events from replication and from the cluster
+ * manager.
+ */
 function detectionEvidence(fault: RunRecord['faults'][number], events: readonly TimelineEvent[]): string[] {
   const { injectedMs } = fault;
   if (injectedMs === null) return [];

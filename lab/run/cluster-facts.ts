@@ -104,7 +104,8 @@ function takeoversOf(
 }
 
 /**
- * Turns a marker into data. A stack recognises the end of a step with a function, so this tries that function on the events of the run.
+ * Turns a marker into data. A stack recognises the end of a step with a function, so this tries that function
+ * on the events of the run.
  * @param similarEvents the events, grouped by kind, node and subject
  */
 function stepOf(

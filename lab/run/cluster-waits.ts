@@ -10,7 +10,10 @@ export interface WaitContext {
   signal: AbortSignal;
   /** Prints a progress message during the wait. */
   showProgress: (text: string) => void;
-  /** Returns false if another step of the scenario is running in parallel, and so could still change the cluster. */
+  /**
+   * Returns false if another step of the scenario is running in parallel, and so could still change the
+   * cluster.
+   */
   isOnlyRunningStep: () => boolean;
   /** The polling interval, used when the events alone do not show the cluster's state. */
   everyMs?: number;
@@ -28,7 +31,9 @@ export interface Awaited<T> {
   dueMs?: () => number | undefined;
 }
 
-/** After this long without an event, the servers are polled once, in case the events have missed something. */
+/**
+ * After this long without an event, the servers are polled once, in case the events have missed something.
+ */
 const lullMs = 5000;
 /** The longest time between two checks. */
 const maxPollIntervalMs = 30_000;
@@ -83,7 +88,9 @@ export async function waitForCluster<T>(
   return await timeoutAsNotRecovered(waitFor(what, pollOnce, { timeoutMs, signal, between: untilNextPoll }));
 }
 
-/** Returns the error for a wait that is abandoned because the cluster has stopped changing, or repeats itself. */
+/**
+ * Returns the error for a wait that is abandoned because the cluster has stopped changing, or repeats itself.
+ */
 export function abandonedWaitError(
   what: string,
   found: string,

@@ -21,7 +21,10 @@ export interface ClusterWatch {
   readonly state: ClusterState;
   /** The time of the last state change, cluster activity, fault or operator command. */
   readonly changedMs: number;
-  /** True if the stack declares its timers and every running server reports its events. Otherwise `state` may be wrong. */
+  /**
+   * True if the stack declares its timers and every running server reports its events. Otherwise `state` may
+   * be wrong.
+   */
   readonly isFullyObserved: boolean;
   /** What the cluster does again and again, so that it never comes to rest. */
   readonly loop: Loop | undefined;
@@ -30,12 +33,16 @@ export interface ClusterWatch {
   /** Returns how many times a server has booted in this run. */
   bootsOf(server: string): number;
   nowMs(): number;
-  /** Returns when the preferred server may take the service back after a delay; -Infinity if there is no such delay. */
+  /**
+   * Returns when the preferred server may take the service back after a delay; -Infinity if there is no such
+   * delay.
+   */
   failbackDueMs(): number;
   /**
-   * Returns when the cluster will have come to rest if nothing more happens, or when nothing can end its loop any more. Infinity if
-   * it is busy, or if that is not known.
-   * @param repeatsSinceMs changes after this time are treated as repeats of earlier changes, and do not restart any timer
+   * Returns when the cluster will have come to rest if nothing more happens, or when nothing can end its loop
+   * any more. Infinity if it is busy, or if that is not known.
+   * @param repeatsSinceMs changes after this time are treated as repeats of earlier changes, and do not
+   *   restart any timer
    */
   settlesAtMs(deadlineMs?: number, repeatsSinceMs?: number): number;
   /** Waits for the next event, but at most until `untilMs`. @throws InterruptedError */
@@ -63,7 +70,8 @@ export function watchCluster(
   });
   const applyEvent = (event: TimelineEvent): void => {
     const before = state;
-    // These events arrive seconds late, possibly after the node was fenced, so replay all events in order of time.
+    // These events arrive seconds late, possibly after the node was fenced, so replay all events in order of
+    // time.
     state =
       event.kind === 'node-lost' || event.kind === 'reset-itself'
         ? journal.events.sort((a, b) => a.atMs - b.atMs).reduce(nextState, initialState(servers))
@@ -93,7 +101,8 @@ export function watchCluster(
     Object.values(state.servers).every(({ power, watched }) => power !== 'up' || watched);
   const failbackDueMs = (): number => {
     if (afterReturnMs !== undefined) return Math.max(at.startedMs, ofPreferred.rejoinedMs) + afterReturnMs;
-    // While a fault lasts, the resource may fail again after each ban, so there is no last failback to wait for.
+    // While a fault lasts, the resource may fail again after each ban, so there is no last failback to wait
+    // for.
     return runningServers(state, hasFault).includes(preferred) ? -Infinity : ofPreferred.banEndsMs;
   };
   return {
@@ -143,14 +152,20 @@ export function watchCluster(
   };
 }
 
-/** Returns true for faults, operator commands (`order`) and cluster actions, but not for client retries or repeated warnings. */
+/**
+ * Returns true for faults, operator commands (`order`) and cluster actions, but not for client retries or
+ * repeated warnings.
+ */
 function isActivity(event: TimelineEvent, servers: readonly string[]): boolean {
   const { source, kind, node = '' } = event;
   if (source === 'lab') return isLabAction(event);
   return kind !== 'log' && servers.includes(node) && (source === 'cluster' || kind.startsWith('fence'));
 }
 
-/** Returns when the last of the cluster's timers expires, plus its reaction time. Retries due after the deadline are ignored. */
+/**
+ * Returns when the last of the cluster's timers expires, plus its reaction time. Retries due after the
+ * deadline are ignored.
+ */
 function restMsOf(
   { servers }: ClusterState,
   { changedMs, startedMs, failedMs }: Record<'changedMs' | 'startedMs' | 'failedMs', number>,
@@ -181,7 +196,10 @@ function mayHaveHangingOperation({ faults, downBy }: ServerState): boolean {
   return faults.some((name) => name !== downBy && name !== 'fence-device');
 }
 
-/** Returns when it is clear that a loop will go on: no server is about to join or to get current data, and could then take over. */
+/**
+ * Returns when it is clear that a loop will go on: no server is about to join or to get current data, and
+ * could then take over.
+ */
 function loopIsFinalMs(
   { servers }: ClusterState,
   loop: Loop,

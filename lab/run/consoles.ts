@@ -6,7 +6,10 @@ import { isKernelCrash } from '../results/events/log-lines.ts';
 /** A node that sends no frame for this long is considered down. */
 const silentMs = 3000;
 
-/** Remembers where each console ends. The returned function scans later output for panics and halts, which the logs may miss. */
+/**
+ * Remembers where each console ends. The returned function scans later output for panics and halts, which the
+ * logs may miss.
+ */
 export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => Promise<void>> {
   const fromBytes = new Map<string, number>();
   for (const { name } of lab.machines) fromBytes.set(name, await lab.consoleBytes(name));
@@ -22,7 +25,10 @@ export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => P
   };
 }
 
-/** Records a crash or a halt. Console lines have no usable time, so if the node has gone silent, the time of its last frame is used. */
+/**
+ * Records a crash or a halt. Console lines have no usable time, so if the node has gone silent, the time of
+ * its last frame is used.
+ */
 async function recordCrashOrHalt(
   lab: Lab,
   journal: Journal,
@@ -51,7 +57,10 @@ async function recordCrashOrHalt(
   );
 }
 
-/** What a kernel prints when it is reset by its watchdog, through sysrq, or by `reboot -f` (as after a failed stop of heartbeat). */
+/**
+ * What a kernel prints when it is reset by its watchdog, through sysrq, or by `reboot -f` (as after a failed
+ * stop of heartbeat).
+ */
 const resetMessage = /softdog: Initiating system reboot|sysrq: Resetting|reboot: Restarting system/;
 
 export interface SelfResets {
@@ -82,8 +91,9 @@ export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfR
       if (message !== undefined) await forget(node);
       return message?.startsWith('reboot') === true && isRebootInjected(node) ? undefined : message;
     },
-    // Use the new kernel's boot time as the time of the reset. It is slightly after the real reset, so the node counts as active
-    // for too long rather than too briefly, and no overlap with another server is missed.
+    // Use the new kernel's boot time as the time of the reset. It is slightly after the real reset, so the
+    // node counts as active for too long rather than too briefly, and no overlap with another server is
+    // missed.
     note: async (node, message) => {
       const { stdout } = await lab.machine(node).exec('cat /proc/uptime');
       const text = `${node} reset itself (${message})`;

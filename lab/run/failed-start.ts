@@ -21,7 +21,10 @@ const maxLines = 4;
 
 /** Observes the servers of a cluster that has trouble starting. */
 export interface StartWatch {
-  /** Starts streaming the servers' logs, because a reset loses the last lines. Not called while the start goes well. */
+  /**
+   * Starts streaming the servers' logs, because a reset loses the last lines. Not called while the start goes
+   * well.
+   */
   follow: () => void;
   /** Rejects when the servers keep being reset, or when the cluster repeats itself in another way. */
   readonly rejectsOnLoop: Promise<never>;
@@ -86,7 +89,10 @@ export function watchStart(lab: Lab, logReading: () => LogReading): StartWatch {
   };
 }
 
-/** Returns the error with a few lines from the logs in `files`. Command output too long to show is added to `files`. */
+/**
+ * Returns the error with a few lines from the logs in `files`. Command output too long to show is added to
+ * `files`.
+ */
 export async function withLogQuotes(
   error: LabError,
   files: Map<string, string>,
@@ -159,7 +165,10 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
     .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);
 }
 
-/** If a unit has failed, returns what its program logged in the second before: its errors, or else its last two lines. */
+/**
+ * If a unit has failed, returns what its program logged in the second before: its errors, or else its last
+ * two lines.
+ */
 function lastLinesOfUnit(errors: readonly LogLine[], all: readonly LogLine[]): LogLine[] {
   return errors.flatMap((failure) => {
     const [, unit] = /^systemd: (\S+)\.service: Failed with result/.exec(failure.text) ?? [];

@@ -14,9 +14,9 @@ export interface Repeat {
 }
 
 /**
- * Draws a delay of up to one heartbeat interval for the first fault. A restored lab always continues from the same instant, so
- * without a delay every run would inject its fault at the same point between two heartbeats. The delay of a run does not depend on
- * the number of runs.
+ * Draws a delay of up to one heartbeat interval for the first fault. A restored lab always continues from the
+ * same instant, so without a delay every run would inject its fault at the same point between two heartbeats.
+ * The delay of a run does not depend on the number of runs.
  */
 export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, repeat: Repeat): FaultDelay {
   const heartbeatIntervalMs = stack.heartbeatIntervalMs(settings);
@@ -24,7 +24,10 @@ export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, r
   return { ...repeat, heartbeatIntervalMs, waitMs: Math.floor(share * heartbeatIntervalMs) };
 }
 
-/** Wraps the scenario's API (`Stage`) so that it waits before the first window or fault, whichever comes first. */
+/**
+ * Wraps the scenario's API (`Stage`) so that it waits before the first window or fault, whichever comes
+ * first.
+ */
 export function delayFirstFault(
   stage: Stage,
   { waitMs }: FaultDelay,

@@ -11,7 +11,10 @@ import { isRedundant } from '../results/state/cluster-state.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 
-/** Returns the result of comparing the replicas. If they could not be read or compared, records the reason as an event. */
+/**
+ * Returns the result of comparing the replicas. If they could not be read or compared, records the reason as
+ * an event.
+ */
 export function replicaComparison(
   readBacks: ReadBackResult | null,
   journal: Journal,
@@ -24,8 +27,8 @@ export function replicaComparison(
 }
 
 /**
- * A healthy server may need this long to rejoin: Pacemaker finishes its running actions first, which takes up to 90 s, and heartbeat
- * waits for deadtime plus one second when it restarts itself.
+ * A healthy server may need this long to rejoin: Pacemaker finishes its running actions first, which takes up
+ * to 90 s, and heartbeat waits for deadtime plus one second when it restarts itself.
  */
 const healthyWithinMs = 120_000;
 
@@ -35,8 +38,8 @@ type FinalParts = Pick<FinalState, 'expectedActive' | 'replicas'> & {
 };
 
 /**
- * Reads the cluster's final state. First gives it time to become healthy, unless that takes an operator, or the
- * replicas could not be compared.
+ * Reads the cluster's final state. First gives it time to become healthy, unless that takes an operator, or
+ * the replicas could not be compared.
  */
 export async function gatherFinalState(
   { stack, settings }: Pick<LabSpec, 'stack' | 'settings'>,
@@ -73,7 +76,10 @@ export async function gatherFinalState(
   return { active: await stack.active(lab), expectedActive, health: conditions, replicas };
 }
 
-/** Runs `command` on each node, and parses its `name version` lines. A node that does not answer gets an empty table. */
+/**
+ * Runs `command` on each node, and parses its `name version` lines. A node that does not answer gets an empty
+ * table.
+ */
 export async function readVersions(lab: Lab, command: string): Promise<RunRecord['versions']> {
   const entries = await Promise.all(
     lab.machines.map(async (machine) => {
@@ -99,7 +105,8 @@ export async function collectLogs(
   { hurry = false } = {},
 ): Promise<Map<string, string>> {
   const files = new Map<string, string>();
-  // Read the consoles (files on the host) first, so that host I/O timing cannot change the order in which the guests are queried.
+  // Read the consoles (files on the host) first, so that host I/O timing cannot change the order in which the
+  // guests are queried.
   for (const machine of lab.machines)
     files.set(`nodes/${machine.name}/console.log`, await lab.console(machine.name, 2000));
   await Promise.all(

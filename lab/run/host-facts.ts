@@ -3,14 +3,15 @@ import type { Lab } from '../provider.ts';
 import { readOrEmpty } from '../util/files/files.ts';
 
 /**
- * Increase this number whenever `lab` changes the commands that it runs in the guests during a scenario, or changes all plans. In virtual
- * time such a change shifts the timing of every fault, and a night must not blame the cluster for the difference.
+ * Increase this number whenever `lab` changes the commands that it runs in the guests during a scenario, or
+ * changes all plans. In virtual time such a change shifts the timing of every fault, and a night must not
+ * blame the cluster for the difference.
  */
 export const observerVersion = 8;
 
 /**
- * Returns a function to call at the end of the run. It returns facts about this host, and how busy it was. `steal` is the share of
- * CPU time that a hypervisor withheld from this host (proc(5), /proc/stat).
+ * Returns a function to call at the end of the run. It returns facts about this host, and how busy it was.
+ * `steal` is the share of CPU time that a hypervisor withheld from this host (proc(5), /proc/stat).
  */
 export function hostFacts(lab: Lab): () => Record<string, string> {
   const before = processorTimes();

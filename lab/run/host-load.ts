@@ -29,7 +29,10 @@ export function otherCpuUse(before: Ticks, now: Ticks): { share: number; idle: n
   return { share: thousandths(Math.max(0, others) / total), idle: thousandths(idle / total) };
 }
 
-/** Measures every few seconds how much CPU time a hypervisor withheld from this host, and how much other programs used. */
+/**
+ * Measures every few seconds how much CPU time a hypervisor withheld from this host, and how much other
+ * programs used.
+ */
 export async function startHostLoad(
   lab: Pick<Lab, 'hostProcesses'>,
   journal: Journal,
@@ -63,12 +66,16 @@ export async function startHostLoad(
   };
 }
 
-/** Returns the CPU ticks of processes with all their threads, by pid. Exited processes are left out (proc(5), /proc/pid/stat). */
+/**
+ * Returns the CPU ticks of processes with all their threads, by pid. Exited processes are left out (proc(5),
+ * /proc/pid/stat).
+ */
 function ticksOf(pids: readonly number[]): Map<number, number> {
   const ticks = new Map<number, number>();
   for (const pid of pids) {
     const text = readOrEmpty(`/proc/${pid}/stat`);
-    // The process name (field 2) may contain spaces, so split after it, from field 3. utime is field 14, and stime is field 15.
+    // The process name (field 2) may contain spaces, so split after it, from field 3. utime is field 14, and
+    // stime is field 15.
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
     if (text !== '') ticks.set(pid, Number(fields[11]) + Number(fields[12]));
   }

@@ -14,14 +14,26 @@ export interface Journal {
   /** When the run began, on `labClock`. Event times count from here. */
   readonly runStartMs: number;
   readonly startedAt: Date;
-  /** Event times are recomputed on each read, because the nodes' clock offsets become more accurate during the run. */
+  /**
+   * Event times are recomputed on each read, because the nodes' clock offsets become more accurate during the
+   * run.
+   */
   readonly events: TimelineEvent[];
-  /** Monitor output that did not become an event. It is kept because a server that loses power may not have written it to disk. */
+  /**
+   * Monitor output that did not become an event. It is kept because a server that loses power may not have
+   * written it to disk.
+   */
   readonly lines: [folder: string, line: string][];
   nowMs(): number;
-  /** Records an event at `hostMs` on `labClock` (default: now). Events beyond `eventLimit` are only counted, in `dropped`. */
+  /**
+   * Records an event at `hostMs` on `labClock` (default: now). Events beyond `eventLimit` are only counted,
+   * in `dropped`.
+   */
   note(event: Undated, hostMs?: number, uncertaintyMs?: number): void;
-  /** Records an event whose time is computed by `when` on each read, so that later clock readings can refine it. */
+  /**
+   * Records an event whose time is computed by `when` on each read, so that later clock readings can refine
+   * it.
+   */
   noteDatedBy(event: Undated, when: () => HostTime): void;
   /** Calls `listener` for each new event, with the best estimate of its time so far. */
   listen(listener: (event: TimelineEvent) => void): void;

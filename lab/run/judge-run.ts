@@ -23,8 +23,10 @@ const outageChecks = [stallWithinBudget.name, 'served-when-owed'];
 const commonChecks = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
- * Explains and judges a record, new or old: returns it with the phases of its stalls, its checks and its verdict.
- * @param checks the scenario's checks; if undefined, the record keeps their stored results, and only the stalls are checked again
+ * Explains and judges a record, new or old: returns it with the phases of its stalls, its checks and its
+ * verdict.
+ * @param checks the scenario's checks; if undefined, the record keeps their stored results, and only the
+ *   stalls are checked again
  * @param extraResults additional results that cannot be derived from the record
  */
 export function judgeRun(
@@ -51,7 +53,8 @@ export function judgeRun(
     judge(record, more).filter((each) => !isNamedIn(own, each));
   const hasUncheckedLimit = maxStallIn(record) !== undefined && !isNamedIn(own, stallWhenOwed);
   const others = judgeAlso([...standardChecks, ...(hasUncheckedLimit ? [stallWithinBudget] : [])]);
-  // List these two checks only if they find something. Older records lack the events they need, so a pass would mislead.
+  // List these two checks only if they find something. Older records lack the events they need, so a pass
+  // would mislead.
   const crash = judgeAlso([noKernelCrash]).filter(({ verdict }) => verdict === 'fail');
   const notAtRest = judgeAlso([cameToRest]).filter(({ verdict }) => verdict !== 'pass');
   const isOutageReported = own.some(({ name, verdict }) => verdict === 'fail' && outageChecks.includes(name));
@@ -65,7 +68,8 @@ export function judgeRun(
   const runResults = [...crash, ...own, ...notReturned, ...others, ...notAtRest, ...extraResults].filter(
     (each) => !isNamedIn(inapplicable, each),
   );
-  // If a wait ran out, the remaining steps were skipped. Such a run must not pass, even if the cluster recovered later.
+  // If a wait ran out, the remaining steps were skipped. Such a run must not pass, even if the cluster
+  // recovered later.
   const timeout = record.events.find(({ kind }) => kind === 'not-recovered')?.text;
   if (timeout !== undefined && overall(runResults, null) === 'pass')
     runResults.push({
@@ -77,7 +81,10 @@ export function judgeRun(
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }
 
-/** Judges a stored record by today's rules. Older records lack `service-stays`, so it is added if `wantedChecks` names it. */
+/**
+ * Judges a stored record by today's rules. Older records lack `service-stays`, so it is added if
+ * `wantedChecks` names it.
+ */
 export const recheckRun = (record: RunRecord, wantedChecks: readonly string[]): RunRecord =>
   judgeRun(record, undefined, judge(record, wantedChecks.includes(serviceStays.name) ? [serviceStays] : []));
 

@@ -7,7 +7,9 @@ import { holdLock, lockPurpose } from '../util/files/file-lock.ts';
 import { makeFolder } from '../util/files/make-folder.ts';
 import { readJson } from '../util/input/strict-schema.ts';
 
-/** Names become folders that may be deleted recursively, so lab.json must not be able to name any other path. */
+/**
+ * Names become folders that may be deleted recursively, so lab.json must not be able to name any other path.
+ */
 const folderName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/);
 
 /** A stack that a user wrote: its file, and a hash of its plans with the default settings. */
@@ -34,7 +36,10 @@ export type LabDescription = z.infer<typeof LabDescription>;
 export interface KnownLab {
   description: LabDescription;
   directory: string;
-  /** `damaged`: the lab is not running, and its snapshot is missing. `unknown`: its hypervisor reported `problem`. */
+  /**
+   * `damaged`: the lab is not running, and its snapshot is missing. `unknown`: its hypervisor reported
+   * `problem`.
+   */
   state: 'running' | 'stopped' | 'damaged' | 'unknown';
   problem?: string;
   /** What another process is doing with the lab, if one holds its lock. */
@@ -48,7 +53,9 @@ export function labsHome(cwd: string): string {
   return resolve(cwd, '.lab');
 }
 
-/** Returns the folder of one lab. Throughout this file, `home` is the `.lab` folder that `labsHome` returns. */
+/**
+ * Returns the folder of one lab. Throughout this file, `home` is the `.lab` folder that `labsHome` returns.
+ */
 export function labDirectory(home: string, name: string): string {
   return join(home, name);
 }
@@ -70,7 +77,9 @@ export async function failedLabs(home: string): Promise<string[]> {
     .filter((name) => folderName.safeParse(name).success);
 }
 
-/** Returns the labs in `home`, sorted by name. `isRunning` asks a lab's provider whether the lab is running. */
+/**
+ * Returns the labs in `home`, sorted by name. `isRunning` asks a lab's provider whether the lab is running.
+ */
 export async function readLabs(
   home: string,
   isRunning: (lab: LabDescription) => Promise<boolean>,
@@ -104,7 +113,10 @@ export async function readLabs(
     .sort((a, b) => (a.description.name < b.description.name ? -1 : 1));
 }
 
-/** Reads lab.json. Returns undefined if provisioning never finished, or if the file is unreadable or belongs to another lab. */
+/**
+ * Reads lab.json. Returns undefined if provisioning never finished, or if the file is unreadable or belongs
+ * to another lab.
+ */
 export function readLabJson(directory: string): Promise<LabDescription | undefined> {
   return readDescription(directory, 'lab.json');
 }
@@ -130,7 +142,10 @@ export async function writeLabJson(directory: string, description: LabDescriptio
   await rm(join(directory, unfinishedFile), { force: true });
 }
 
-/** Describes a lab that is about to be provisioned, so that `lab ssh` and `lab logs` can reach it if its start hangs or fails. */
+/**
+ * Describes a lab that is about to be provisioned, so that `lab ssh` and `lab logs` can reach it if its start
+ * hangs or fails.
+ */
 export async function writeUnfinishedJson(directory: string, description: LabDescription): Promise<void> {
   await writeDescription(join(directory, unfinishedFile), description);
 }
@@ -167,7 +182,10 @@ export async function withLock<T>(directory: string, purpose: string, work: () =
   return await work();
 }
 
-/** Returns the error for a folder that cannot be accessed. It names the owner, because the usual cause is a lab started with sudo. */
+/**
+ * Returns the error for a folder that cannot be accessed. It names the owner, because the usual cause is a
+ * lab started with sudo.
+ */
 async function inaccessible(home: string, error: unknown): Promise<HostError> {
   const owner = (await stat(home).catch(() => undefined))?.uid ?? process.geteuid?.();
   const other = owner === process.geteuid?.() ? '' : `; it belongs to user ${owner}`;

@@ -9,7 +9,10 @@ export interface LoopWatch {
   loopAt(nowMs: number): Loop | undefined;
 }
 
-/** Older events are dropped, so that the work for each event has a limit. A round of a large group has a few hundred. */
+/**
+ * Older events are dropped, so that the work for each event has a limit. A round of a large group has a few
+ * hundred.
+ */
 const keptEvents = 10_000;
 
 /** @param onLoop called when a loop is recognised, but only once until `forget` */

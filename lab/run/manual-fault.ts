@@ -13,7 +13,8 @@ export interface ManualFaultOptions {
 }
 
 /**
- * Injects a fault outside a scenario. Heals it again if its effect cannot be confirmed, or if the command is interrupted.
+ * Injects a fault outside a scenario. Heals it again if its effect cannot be confirmed, or if the command is
+ * interrupted.
  * @returns sentences that describe the proof that the fault took effect
  * @throws TimeoutError if there is no proof
  */
@@ -60,8 +61,9 @@ export async function injectManually(
 }
 
 /**
- * Waits until the guests have captured a frame from the node; capturing starts on first use. Several faults are proven by a node
- * going silent, so it must be seen sending first. A timeout is ignored, because the node may already be down.
+ * Waits until the guests have captured a frame from the node; capturing starts on first use. Several faults
+ * are proven by a node going silent, so it must be seen sending first. A timeout is ignored, because the node
+ * may already be down.
  */
 async function waitForFirstFrame({ network }: Lab, node: string, signal: AbortSignal): Promise<void> {
   if (network.observer !== 'guests') return;

@@ -37,7 +37,10 @@ export interface MeasureOptions {
 }
 
 export interface Measurement {
-  /** What was seen, with the verdict `unknown`. The caller saves this first, so that it outlives any failure of `judge`. */
+  /**
+   * What was seen, with the verdict `unknown`. The caller saves this first, so that it outlives any failure
+   * of `judge`.
+   */
   facts: RunRecord;
   /** Explains and judges the run. If that fails, the record has the facts alone. */
   judge: () => Judged;
@@ -57,7 +60,9 @@ interface Abort extends Pick<Judged, 'fatal'> {
   reason: string;
 }
 
-/** Runs a scenario on a healthy lab. However the run ends, the result has everything that was seen until then. */
+/**
+ * Runs a scenario on a healthy lab. However the run ends, the result has everything that was seen until then.
+ */
 export async function measure(
   spec: LabSpec,
   scenario: Scenario,
@@ -157,8 +162,8 @@ function judgedRecordOf(facts: RunRecord, material: RunMaterial): Judged {
 }
 
 /**
- * Runs the scenario. If the cluster does not recover, heals all faults and waits once more for the clients; the checks then judge the
- * state of the cluster.
+ * Runs the scenario. If the cluster does not recover, heals all faults and waits once more for the clients;
+ * the checks then judge the state of the cluster.
  * @returns false if the cluster did not recover
  */
 async function runScenario(

@@ -27,7 +27,10 @@ export function networkEventRecorder(
   };
 }
 
-/** Returns 0 for the fabric, which uses the host's clock. For captures, returns the largest clock uncertainty of any client. */
+/**
+ * Returns 0 for the fabric, which uses the host's clock. For captures, returns the largest clock uncertainty
+ * of any client.
+ */
 function networkEventUncertaintyMs(lab: Lab): number {
   if (lab.network.observer === 'fabric') return 0;
   const known = clientsOf(lab.topology).map(
@@ -47,8 +50,8 @@ function nodesByAddress({ topology }: Lab): ReadonlyMap<string, string> {
 }
 
 /**
- * Returns a function that recognises repeated segments. Clients of a web server open a connection for every request, so only the
- * first of a series of identical segments is recorded; a pause starts a new series.
+ * Returns a function that recognises repeated segments. Clients of a web server open a connection for every
+ * request, so only the first of a series of identical segments is recorded; a pause starts a new series.
  */
 function repeatDetector(): (seen: Extract<NetworkEvent, { kind: 'tcp' }>) => boolean {
   const seenMs = new Map<string, number>();

@@ -13,7 +13,10 @@ import type { LabSpec } from './spec.ts';
 import type { EventKind } from '../results/events/event-kinds.ts';
 import { watchSelfResets } from './consoles.ts';
 
-/** Observes a run: the network, the monitors that the stack runs inside the nodes, and the clocks of the nodes. */
+/**
+ * Observes a run: the network, the monitors that the stack runs inside the nodes, and the clocks of the
+ * nodes.
+ */
 export interface Observers {
   /** Observes a node again after a fault. */
   rejoin(node: string): Promise<void>;
@@ -64,13 +67,15 @@ export async function startObservers(
   const watch = async (node: string): Promise<void> => {
     await lab.machine(node).calibrate(8);
     if (stopped) return;
-    // Start only the monitors that are not running. A second copy of one that survived the fault would duplicate every event.
+    // Start only the monitors that are not running. A second copy of one that survived the fault would
+    // duplicate every event.
     monitors ??= [
       ...stack.monitors(lab, settings),
       ...serversOf(lab.topology).map(({ name }) => addressWatch(name, addresses)),
     ];
     const notRunning = monitors.filter((each) => each.node === node && running.get(each)?.ended !== false);
-    // If monitors are being restarted, discard the old console output, so that an earlier reset is not mistaken for a new one.
+    // If monitors are being restarted, discard the old console output, so that an earlier reset is not
+    // mistaken for a new one.
     if (notRunning.some((each) => running.has(each))) await resets.forget(node);
     await Promise.all(
       notRunning.map(async (monitor) => {
@@ -87,7 +92,10 @@ export async function startObservers(
       }),
     );
   };
-  /** The console check in progress for each node. All monitors of a node end together, so they share one check. */
+  /**
+   * The console check in progress for each node. All monitors of a node end together, so they share one
+   * check.
+   */
   const resetChecks = new Map<string, Promise<boolean>>();
   const hasReset = async (node: string): Promise<boolean> => {
     const resetMessage = await resets.seen(node);
@@ -111,7 +119,10 @@ export async function startObservers(
     if (isExplained) return;
     noteUnwatched(node, `a monitor ended, so its events are missing from now on: ${command.slice(0, 100)}`);
   };
-  /** Restarts the monitors of a fenced node after its boot. It may serve again long before its fault is healed. */
+  /**
+   * Restarts the monitors of a fenced node after its boot. It may serve again long before its fault is
+   * healed.
+   */
   const watchAfterBoot = async (node: string): Promise<void> => {
     fenced.add(node);
     lab.machine(node).disconnect();

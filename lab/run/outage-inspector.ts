@@ -10,10 +10,16 @@ import {
 import { InterruptedError } from '../util/errors.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
 
-/** Inspects the machines when an outage has come to rest. A clean takeover ends before that, so it is never disturbed. */
+/**
+ * Inspects the machines when an outage has come to rest. A clean takeover ends before that, so it is never
+ * disturbed.
+ */
 export interface OutageInspector {
   readonly inspections: OutageInspection[];
-  /** Inspects the machines now if there is an outage, unless that has been done since the cluster last changed. */
+  /**
+   * Inspects the machines now if there is an outage, unless that has been done since the cluster last
+   * changed.
+   */
   beforeRepair(): Promise<void>;
   /** Stops watching, and abandons an inspection that is under way. */
   stop(): Promise<void>;
@@ -29,7 +35,10 @@ interface InspectorParts {
 
 /** An outage is at rest when nothing has happened for this long. */
 const restMs = 15_000;
-/** The same, while an action, a boot or the detection of a failure is under way. Any of them may be slow, or may hang. */
+/**
+ * The same, while an action, a boot or the detection of a failure is under way. Any of them may be slow, or
+ * may hang.
+ */
 const busyRestMs = 50_000;
 /** A run inspects this many outages at most, and then the one that lasts until the repair. */
 const maxInspections = 3;
@@ -41,7 +50,10 @@ export function watchForOutages({ watch, writers, inspect, signal }: InspectorPa
   let inspectedMs = -Infinity;
   let underWay = Promise.resolve();
 
-  /** Returns since when a client has been blocked, or two servers have been active. On a healthy cluster, that is about now. */
+  /**
+   * Returns since when a client has been blocked, or two servers have been active. On a healthy cluster, that
+   * is about now.
+   */
   const troubleSinceMs = (): number => {
     if (hasTwoActive(watch.state)) return watch.changedMs;
     const acknowledged = writers.flatMap(({ away, lastAcknowledgedMs }) =>
@@ -104,7 +116,10 @@ function hasTwoActive({ servers }: ClusterState): boolean {
   return new Set(held).size < held.length;
 }
 
-/** keepalived declares no server dead. It has detected the loss once another server has the address and all the data to itself. */
+/**
+ * keepalived declares no server dead. It has detected the loss once another server has the address and all
+ * the data to itself.
+ */
 function servesAlone({ addresses, replicas }: ServerState): boolean {
   const isAlone = Object.values(replicas).every(
     ({ primary, connection }) => primary && connection !== 'Connected',
@@ -114,7 +129,8 @@ function servesAlone({ addresses, replicas }: ServerState): boolean {
 
 function isBusy(state: ClusterState): boolean {
   const servers = Object.values(state.servers);
-  // A cut cable or a killed process leaves its server running, so only the reaction shows that the cluster has detected it.
+  // A cut cable or a killed process leaves its server running, so only the reaction shows that the cluster
+  // has detected it.
   const hasReacted =
     servers.some(({ declaredDead, failed }) => declaredDead || failed) || hasTwoActive(state);
   if (!hasReacted && runningServers(state, hasFault).length > 0) return true;

@@ -41,12 +41,16 @@ export function predictWindow(
   });
 }
 
-/** Returns the timers that govern a window: those of a takeover, or the length of the fault itself if the service stays. */
+/**
+ * Returns the timers that govern a window: those of a takeover, or the length of the fault itself if the
+ * service stays.
+ */
 export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings): Timing {
   if (window.cause !== 'none') {
     const timing = stack.timing(window.takeover, settings);
     const timersFromZero = timing.timers.map((timer) => ({ ...timer, leastSeconds: 0, likelySeconds: 0 }));
-    // If the old server keeps serving while its peer declares it dead (`servesOn`), the timers may add nothing to the stall.
+    // If the old server keeps serving while its peer declares it dead (`servesOn`), the timers may add
+    // nothing to the stall.
     return window.servesOn === true ? { ...timing, timers: timersFromZero } : timing;
   }
   const { outageMs = 0, minOutageMs = window.eachOutageMs ?? outageMs, outageEnds } = window;
@@ -76,7 +80,9 @@ function isOfTheSameKind(other: RunRecord, record: PredictedRun['record']): bool
   return other.broken === null && other.verdict !== 'unknown' && kind(other) === kind(record);
 }
 
-/** Lists the faults injected before `endMs`, to tell apart scenario files that have the same name and title. */
+/**
+ * Lists the faults injected before `endMs`, to tell apart scenario files that have the same name and title.
+ */
 function faultsUntil({ faults }: PredictedRun['record'], { endMs }: { endMs: number }): string {
   return faults.flatMap(({ name, injectedMs }) => ((injectedMs ?? Infinity) < endMs ? name : [])).join();
 }
@@ -85,7 +91,10 @@ function differingSettings(a: Settings, b: Settings): string[] {
   return Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
 }
 
-/** Returns an earlier stall as input for a prediction; none if it never ended, or if its phases were not observed. */
+/**
+ * Returns an earlier stall as input for a prediction; none if it never ended, or if its phases were not
+ * observed.
+ */
 function stallOf({ stalls, worst, stallSeconds, phases }: Window, timing: Timing): EarlierStall[] {
   const last = phases.at(-1);
   const open = stalls.some((stall) => stall.client === worst && stall.open);

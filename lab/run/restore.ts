@@ -15,7 +15,8 @@ function hostLoadPerCore(): number {
 }
 
 /**
- * Restores a lab from its snapshot. Returns undefined if the snapshot is of no use, so that the lab has to be provisioned again.
+ * Restores a lab from its snapshot. Returns undefined if the snapshot is of no use, so that the lab has to be
+ * provisioned again.
  * @throws HostError if a problem of the host is in the way; the snapshot works again once that is fixed
  */
 export async function tryRestore(

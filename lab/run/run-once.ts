@@ -24,8 +24,9 @@ export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOpt
 }
 
 /**
- * Runs a scenario in virtual time until `atMs`, then leaves everything as it is: the clock is stopped, faults are not healed, and nothing
- * is recorded. The caller must exit this process, because the run is only suspended.
+ * Runs a scenario in virtual time until `atMs`, then leaves everything as it is: the clock is stopped, faults
+ * are not healed, and nothing is recorded. The caller must exit this process, because the run is only
+ * suspended.
  * @returns false if the run ended before `atMs`
  */
 export async function runUntil(
@@ -59,9 +60,10 @@ export interface RunHost {
 }
 
 /**
- * Runs a scenario once as part of a sweep or a night, which continues whatever happens: if the lab cannot run it, the record says
- * why and has the verdict unknown.
- * @throws InterruptedError; HostError if even that record cannot be written; UsageError and bugs, which would recur in every run
+ * Runs a scenario once as part of a sweep or a night, which continues whatever happens: if the lab cannot run
+ * it, the record says why and has the verdict unknown.
+ * @throws InterruptedError; HostError if even that record cannot be written; UsageError and bugs, which would
+ *   recur in every run
  */
 export async function runUnattended(
   spec: LabSpec,

@@ -22,8 +22,8 @@ import { InfrastructureError, UsageError } from '../util/errors.ts';
 const directoryOf = ({ home, name }: LabSpec): string => labDirectory(home, name);
 
 /**
- * Returns a healthy lab. `fresh` provisions it again even if it exists. If the cluster does not start, its machines keep running, so that
- * the user can look at them.
+ * Returns a healthy lab. `fresh` provisions it again even if it exists. If the cluster does not start, its
+ * machines keep running, so that the user can look at them.
  */
 export async function up(
   spec: LabSpec,
@@ -67,7 +67,10 @@ export async function inject(
   });
 }
 
-/** Runs `work` while holding the lab's lock. @throws UsageError if there is no such lab, InfrastructureError if it is not running */
+/**
+ * Runs `work` while holding the lab's lock.
+ * @throws UsageError if there is no such lab, InfrastructureError if it is not running
+ */
 export async function onRunningLab<T>(
   spec: LabSpec,
   { lockPurpose }: { lockPurpose: string },
@@ -80,7 +83,10 @@ export async function onRunningLab<T>(
   });
 }
 
-/** Stops a lab. `purge` also deletes its folder and snapshot. Safe to call twice. @throws HostError if another command uses it */
+/**
+ * Stops a lab. `purge` also deletes its folder and snapshot. Safe to call twice.
+ * @throws HostError if another command uses it
+ */
 export async function down(
   { provider, home, name }: { provider: Provider; home: string; name: string },
   options: { purge: boolean },

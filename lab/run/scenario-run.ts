@@ -30,8 +30,9 @@ export interface ScenarioOptions extends MeasureOptions {
 /**
  * Restores the lab, runs a scenario on it, and saves the record. The caller holds the lab's lock.
  *
- * If the test setup fails, the record has the verdict `unknown`. The function throws only if the run is interrupted or hits a bug, if this
- * host cannot run the lab, or if the results folder cannot be written. Once the scenario has begun, it saves a record before it throws.
+ * If the test setup fails, the record has the verdict `unknown`. The function throws only if the run is
+ * interrupted or hits a bug, if this host cannot run the lab, or if the results folder cannot be written.
+ * Once the scenario has begun, it saves a record before it throws.
  */
 export async function runOnLab(
   spec: LabSpec,
@@ -75,7 +76,8 @@ export async function runOnLab(
 
     const { record, fatal } = judge();
     const kept = { record: { ...record, lab: identity }, directory: runFolder };
-    // An unfinished run belongs to no night. It cannot join a baseline, and a night that is resumed repeats it.
+    // An unfinished run belongs to no night. It cannot join a baseline, and a night that is resumed repeats
+    // it.
     const { note } = await store.finish(kept.record, fatal === undefined ? (options.night ?? null) : null);
     if (note !== undefined) progress.note(note);
     if (fatal === undefined) return kept;

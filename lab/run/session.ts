@@ -24,7 +24,10 @@ interface SessionParts {
   captureFolder: string | undefined;
 }
 
-/** What runs in the background of a scenario: monitors, packet captures, a client with a file lock, and the writers. */
+/**
+ * What runs in the background of a scenario: monitors, packet captures, a client with a file lock, and the
+ * writers.
+ */
 export interface Session {
   /** Starts everything, and returns what `openStage` needs to build the scenario's API. */
   start(signal: AbortSignal): Promise<RunningSession>;
@@ -114,7 +117,8 @@ async function salvage(writers: readonly RunningWriter[], hurry: boolean): Promi
 }
 
 /**
- * Captures every frame of every network into `<folder>/<network>.pcap`. The returned function stops that, and lists the files.
+ * Captures every frame of every network into `<folder>/<network>.pcap`. The returned function stops that, and
+ * lists the files.
  * @throws HostError if the provider does not support it
  */
 async function startCaptures(lab: Lab, folder: string): Promise<() => Promise<string[]>> {

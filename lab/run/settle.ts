@@ -10,8 +10,9 @@ const quietMs = 20_000;
 const settleWithinMs = 600_000;
 
 /**
- * Lets the cluster react to the last lab command; in virtual time it is paused between commands. Waits until the active server
- * and the replica states have been unchanged for longer than it takes to detect a dead server.
+ * Lets the cluster react to the last lab command; in virtual time it is paused between commands. Waits until
+ * the active server and the replica states have been unchanged for longer than it takes to detect a dead
+ * server.
  */
 export async function letSettle(
   lab: Lab,

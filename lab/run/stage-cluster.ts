@@ -31,11 +31,16 @@ interface StageClusterParts {
   log: Pick<StageLog, 'step' | 'note'>;
   /** Sets the server that should be active at the end of the run. */
   expectActive: (node: string) => void;
-  /** Stop waiting for replicas that have refused to connect for this long, because they need manual repair. */
+  /**
+   * Stop waiting for replicas that have refused to connect for this long, because they need manual repair.
+   */
   stuckAfterMs?: number;
 }
 
-/** `settled` waits until one server has been the only active one for this long, because the service may be about to move again. */
+/**
+ * `settled` waits until one server has been the only active one for this long, because the service may be
+ * about to move again.
+ */
 const settledForMs = 10_000;
 const commandTimeoutMs = 120_000;
 const pollTimeoutMs = 20_000;
@@ -47,8 +52,10 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   // The stack's default timeouts for the waits below.
   const { takeoverMs, redundancyMs, failbackMs } = stack.patience(settings);
   /**
-   * Polls the servers for the list of active ones, until `accept` returns a result. A poll happens at least every 30 s.
-   * @param options.isWorthPolling gets the servers that are active according to the events so far; true triggers a poll at once
+   * Polls the servers for the list of active ones, until `accept` returns a result. A poll happens at least
+   * every 30 s.
+   * @param options.isWorthPolling gets the servers that are active according to the events so far; true
+   *   triggers a poll at once
    * @param options.dueMs returns the time of an additional poll
    */
   const untilActive = <T>(
@@ -71,8 +78,8 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   };
 
   /**
-   * Waits until one server has been the only active one for `forMs`. If the preferred server will take the service back after a
-   * delay (e.g. `preempt_delay`), the time counts from the end of that delay.
+   * Waits until one server has been the only active one for `forMs`. If the preferred server will take the
+   * service back after a delay (e.g. `preempt_delay`), the time counts from the end of that delay.
    */
   const untilHeld = (forMs: number, timeoutMs: number): Promise<string> => {
     let held: { by: string; sinceMs: number } | undefined;
@@ -95,7 +102,8 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     if (before !== undefined) await runCommand(before);
     await log.step(`${title}: ${command}`, async () => {
       await lab.machine(node).exec(command, { timeoutMs, signal, allowFailure: mayFail });
-      log.note(`${title}: ${command}`, 'order', node, undefined, { title, command }); // Records store an operator's command as `order`.
+      // Records store an operator's command as `order`.
+      log.note(`${title}: ${command}`, 'order', node, undefined, { title, command });
     });
   };
 
@@ -104,7 +112,8 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     nicsOf: (node, network) => {
       const found = nodeNamed(lab.topology.nodes, node);
       const names = found.nics
-        .filter((nic) => nic.network === network && linkOf(found, nic.name)[0] === nic.name) // One NIC for each bond.
+        // One NIC for each bond.
+        .filter((nic) => nic.network === network && linkOf(found, nic.name)[0] === nic.name)
         .map(({ name, guestName = name }) => guestName);
       if (names.length === 0) {
         const networks = [...new Set(found.nics.map((nic) => nic.network))];
@@ -196,7 +205,10 @@ function describe(holders: readonly string[]): string {
   return holders.length === 0 ? 'no server is active' : `active: ${holders.join(' and ')}`;
 }
 
-/** Returns the result of `work`, or throws as soon as `signal` aborts. `work` is not cancelled, so it must be read-only. */
+/**
+ * Returns the result of `work`, or throws as soon as `signal` aborts. `work` is not cancelled, so it must be
+ * read-only.
+ */
 async function orInterrupted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   const { promise: interrupted, reject } = withResolvers<never>();
   const interrupt = (): void => {

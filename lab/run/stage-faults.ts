@@ -23,9 +23,15 @@ interface ActiveFault {
 export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
   /** Every fault that was injected, with its times and its proof. */
   readonly results: FaultResult[];
-  /** Heals what is still broken, the last fault first. Errors are only logged, so that every fault is tried. Safe to call twice. */
+  /**
+   * Heals what is still broken, the last fault first. Errors are only logged, so that every fault is tried.
+   * Safe to call twice.
+   */
   readonly healAll: (options?: { waitUntilHealed?: boolean }) => Promise<void>;
-  /** Marks the faults of `node` (default: all nodes) as healed if a reboot or the cluster has ended them. Repairs nothing. */
+  /**
+   * Marks the faults of `node` (default: all nodes) as healed if a reboot or the cluster has ended them.
+   * Repairs nothing.
+   */
   readonly noteEndedFaults: (node?: string) => Promise<void>;
 }
 
@@ -35,7 +41,9 @@ export interface FaultParts {
   observers: Pick<Observers, 'leave' | 'rejoin'>;
   writers: readonly RunningWriter[];
   applications?: Pick<Applications, 'writers' | 'untilMidWrite'>;
-  /** Checks the consoles for servers that have halted themselves or crashed, because no monitor reports that. */
+  /**
+   * Checks the consoles for servers that have halted themselves or crashed, because no monitor reports that.
+   */
   noteCrashes?: () => Promise<void>;
   signal: AbortSignal;
 }
@@ -180,7 +188,10 @@ export function stageFaults(
   };
 }
 
-/** Heals a fault. If the cluster has already ended it (e.g. by fencing the node), only returns a text that says how. */
+/**
+ * Heals a fault. If the cluster has already ended it (e.g. by fencing the node), only returns a text that
+ * says how.
+ */
 async function healUnlessEnded(
   { fault, context, injectedMs }: ActiveFault,
   signal: AbortSignal,

@@ -7,14 +7,19 @@ import type { Journal } from './journal.ts';
 
 /** Records what a scenario does as events, and shows it as progress. */
 export interface StageLog {
-  /** Runs a step. `label` lets checks find its event. @throws InterruptedError if the run has been interrupted */
+  /**
+   * Runs a step. `label` lets checks find its event.
+   * @throws InterruptedError if the run has been interrupted
+   */
   step<T>(text: string, work: () => Promise<T>, label?: EventLabel): Promise<T>;
   /** Returns the number of steps in progress. */
   running(): number;
   note(text: string, kind?: EventKind, node?: string, subject?: string, details?: Details): void;
   /** Shows something on the terminal that does not belong in the record. */
   warn(text: string): void;
-  /** Records an event that happened between `sinceMs` (on `labClock`) and now, using the midpoint as its time. */
+  /**
+   * Records an event that happened between `sinceMs` (on `labClock`) and now, using the midpoint as its time.
+   */
   noteSince(
     sinceMs: number,
     text: string,

@@ -10,7 +10,10 @@ import type { TimelineEvent } from '../results/events/timeline.ts';
 import type { WaitContext } from './cluster-waits.ts';
 import type { StageFaults } from './stage-faults.ts';
 
-/** How long a healthy cluster must stay unchanged to count as at rest. If a timer will trigger a failback, these 15 s start when it expires. */
+/**
+ * How long a healthy cluster must stay unchanged to count as at rest. If a timer will trigger a failback,
+ * these 15 s start when it expires.
+ */
 const healthyForMs = 15_000;
 
 function isHealthy(state: ClusterState): boolean {
@@ -20,12 +23,15 @@ function isHealthy(state: ClusterState): boolean {
   return isIdle && isRedundant(state) && runningServers(state, isActive).length === 1;
 }
 
-/** Returns true if the service is stopping, starting, in a loop, or down but may still return. Starting DRBD on the standby does not count. */
+/**
+ * Returns true if the service is stopping, starting, in a loop, or down but may still return. Starting DRBD
+ * on the standby does not count.
+ */
 export function isMoving({ watch }: WaitContext): boolean {
   if (watch.loop !== undefined) return true;
   const active = runningServers(watch.state, isActive);
-  // heartbeat does not log the end of its scripts, so 'takeover' can stay in `busy` after the service is up. Ignore such a server.
-  // A takeover that is still running is caught by `active.length === 0`.
+  // heartbeat does not log the end of its scripts, so 'takeover' can stay in `busy` after the service is up.
+  // Ignore such a server. A takeover that is still running is caught by `active.length === 0`.
   const busy = runningServers(
     watch.state,
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),
@@ -48,8 +54,9 @@ export function wasReleasedAfter(ms: number, events: readonly TimelineEvent[]): 
 }
 
 /**
- * Waits until the cluster stops changing. If a reboot has cleared a fault, records that fault as healed. While a link is
- * flapping, the state never stops changing, so only a state that was not seen before counts as a change.
+ * Waits until the cluster stops changing. If a reboot has cleared a fault, records that fault as healed.
+ * While a link is flapping, the state never stops changing, so only a state that was not seen before counts
+ * as a change.
  * @returns false if the cluster repeats itself, or was still changing at the timeout
  */
 export async function untilRest(
@@ -80,7 +87,8 @@ export async function untilRest(
         ? Math.max(watch.changedMs, watch.failbackDueMs()) + healthyForMs
         : watch.settlesAtMs(deadlineMs, ignoreChangesAfterMs);
     if (watch.nowMs() >= settlesAtMs) return !isLooping;
-    // Not every cluster manager logs the end of each action, so count the cluster as at rest if nothing changed for half the timeout.
+    // Not every cluster manager logs the end of each action, so count the cluster as at rest if nothing
+    // changed for half the timeout.
     if (watch.nowMs() >= deadlineMs) return watch.changedMs < deadlineMs - timeoutMs / 2;
     await watch.next(Math.min(settlesAtMs, deadlineMs), signal);
   }

@@ -10,7 +10,10 @@ import type { StageLog } from './stage-log.ts';
 /** If the scenario resumes more than this long after the requested time, the delay is recorded. */
 const lateMs = 10;
 
-/** Creates `stage.until`, which waits without running anything in the guests. Call `forget` before each action to drop earlier events. */
+/**
+ * Creates `stage.until`, which waits without running anything in the guests. Call `forget` before each action
+ * to drop earlier events.
+ */
 export function stageUntil(
   journal: Journal,
   { watch, signal, isOnlyRunningStep }: WaitContext,

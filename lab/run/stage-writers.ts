@@ -41,7 +41,8 @@ export function stageWriters(
       const servers = serversInWords(watch.state);
       if (watch.isFullyObserved && servers !== lastShown && watch.nowMs() - watch.changedMs > 5000)
         showProgress(`clients are blocked; now: ${(lastShown = servers)}`);
-      // If the service may be up, a client's next retry may still succeed, so wait longer. `takeoverMs` is three times the stall budget.
+      // If the service may be up, a client's next retry may still succeed, so wait longer. `takeoverMs` is
+      // three times the stall budget.
       giveUpAfter(watch.mayBeServing ? Math.max(slowestClientMs, takeoverMs / 3) : 0, awaited, found);
     };
     // A few writes may get through between two restarts of the service. They are not worth waiting for.

@@ -42,7 +42,10 @@ export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEndedFault
   result: StageResult;
   waiting: WaitContext;
   inspector: OutageInspector;
-  /** Waits for a takeover that is still in progress after the scenario. Returns false if the cluster never comes to rest. */
+  /**
+   * Waits for a takeover that is still in progress after the scenario. Returns false if the cluster never
+   * comes to rest.
+   */
   finishMove: () => Promise<boolean>;
 }
 
@@ -52,7 +55,10 @@ export interface StageParts extends FaultParts {
   healthy?: HealthyInspection | undefined;
 }
 
-/** Creates the stage: the API through which a scenario injects faults, runs commands and waits for the cluster. */
+/**
+ * Creates the stage: the API through which a scenario injects faults, runs commands and waits for the
+ * cluster.
+ */
 export function openStage(parts: StageParts): OpenStage {
   const { spec, lab, journal, writers, applications, progress, signal } = parts;
   const { stack, settings } = spec;
@@ -86,7 +92,10 @@ export function openStage(parts: StageParts): OpenStage {
       forget();
       return act(...args);
     };
-  /** Delays an action until the background load is in mid-write. Commands outside a window are cleanup, and are not delayed. */
+  /**
+   * Delays an action until the background load is in mid-write. Commands outside a window are cleanup, and
+   * are not delayed.
+   */
   const underLoad = <A extends unknown[], R>(
     act: (...args: A) => Promise<R>,
     isFault: boolean,
@@ -133,7 +142,8 @@ export function openStage(parts: StageParts): OpenStage {
     try {
       await during();
     } catch (error) {
-      // The service may still come back, so wait for the clients before rethrowing, to measure the whole stall.
+      // The service may still come back, so wait for the clients before rethrowing, to measure the whole
+      // stall.
       if (error instanceof NotRecoveredError && !(error instanceof ClientsBlockedError)) {
         const details = error instanceof EventMissedError ? ({ shows: 'event-missed' } as const) : {};
         log.note(`the cluster has not recovered: ${error.message}`, 'step', undefined, undefined, details);

@@ -13,8 +13,9 @@ export interface LogReading {
 }
 
 /**
- * Returns a function that takes the syslog of each server, as far as it has been read, and returns the loop that the cluster is in.
- * A loop counts once it has gone on from one call to the next, because the logs may show one that is long over.
+ * Returns a function that takes the syslog of each server, as far as it has been read, and returns the loop
+ * that the cluster is in. A loop counts once it has gone on from one call to the next, because the logs may
+ * show one that is long over.
  */
 export function loopFinder({
   monitors,

@@ -70,8 +70,8 @@ export function labRequestOf(spec: LabSpec): LabRequest {
 }
 
 /**
- * Returns a healthy lab, in the quickest way: attaches to the running lab if nothing has changed it, otherwise restores its snapshot,
- * otherwise provisions it. The caller holds the lab's lock.
+ * Returns a healthy lab, in the quickest way: attaches to the running lab if nothing has changed it,
+ * otherwise restores its snapshot, otherwise provisions it. The caller holds the lab's lock.
  */
 export async function bringUp(
   spec: LabSpec,
@@ -114,7 +114,8 @@ export async function bringUp(
   }
   const { lab, health } = await provision(startup, directory);
   if (!pristine || lab.accelerator !== 'virtual') return outcome(lab, 'provisioned', health);
-  // In virtual time, the first run must start from the snapshot, as later runs do, so that they all give the same result.
+  // In virtual time, the first run must start from the snapshot, as later runs do, so that they all give the
+  // same result.
   lab.close();
   const restored = await restore(startup, healthySnapshot);
   if (restored === undefined) throw new InfrastructureError('the new lab cannot be restored');
@@ -141,7 +142,8 @@ async function restore(
     lab.close();
     throw failure;
   }
-  // An earlier version of lab froze this cluster. The run must start from the snapshot itself, and not from after the inspection.
+  // An earlier version of lab froze this cluster. The run must start from the snapshot itself, and not from
+  // after the inspection.
   lab.close();
   return await restore(startup, snapshot);
 }
@@ -176,7 +178,8 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
       steps.some((step) => step.kind === 'file' && step.path === fenceAgentPath),
     );
     const lab = (opened = await spec.provider.up({ ...labRequestOf(spec), fences }, progress, signal));
-    // Rebuild the plan: virtual time uses fixed passwords, and we only know after `up` whether the lab runs in virtual time.
+    // Rebuild the plan: virtual time uses fixed passwords, and we only know after `up` whether the lab runs
+    // in virtual time.
     const plan = planOf();
     const startWatch = (watch = watchStartOf(spec, lab));
     await progress.step(
@@ -189,7 +192,8 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     );
     const health = await untilHealthy(startup, lab, { thorough: true, watch: startWatch });
     startWatch.stop();
-    // The first fault may come within seconds. A node that loses power would lose what was just installed, so sync now.
+    // The first fault may come within seconds. A node that loses power would lose what was just installed, so
+    // sync now.
     await Promise.all(
       lab.machines.map((machine) => machine.exec('sync', { timeoutMs: syncLimitMs, signal })),
     );
@@ -207,7 +211,8 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     opened?.close();
     const isKept =
       opened === undefined
-        ? spec.provider.resumesUp // The provider failed to start the machines, and its next `up` can go on from there.
+        ? // The provider failed to start the machines, and its next `up` can go on from there.
+          spec.provider.resumesUp
         : startup.keepsFailedStart && error instanceof InfrastructureError && !signal.aborted;
     if (!isKept)
       await spec.provider.destroy(spec.name, { purge: true }).catch((destroyError: unknown) => {
@@ -240,8 +245,8 @@ function watchStartOf({ stack, settings }: LabSpec, lab: Lab): StartWatch {
 }
 
 /**
- * Saves the logs of a lab whose start failed or was interrupted, and returns the error with the relevant log lines added. The logs are
- * kept until the lab is provisioned or purged.
+ * Saves the logs of a lab whose start failed or was interrupted, and returns the error with the relevant log
+ * lines added. The logs are kept until the lab is provisioned or purged.
  */
 async function withLogs(
   { spec, progress, signal, onFailedLogs }: Startup,
@@ -265,7 +270,10 @@ async function withLogs(
   return failure;
 }
 
-/** With `thorough`, also runs the slow checks, such as test writes. A lab only needs them once, before its snapshot is taken. */
+/**
+ * With `thorough`, also runs the slow checks, such as test writes. A lab only needs them once, before its
+ * snapshot is taken.
+ */
 async function untilHealthy(
   { spec: { stack, settings }, progress, signal }: Startup,
   lab: Lab,
@@ -288,7 +296,10 @@ async function untilHealthy(
   return await progress.step('wait until it is healthy', () => unlessBroken(failures, signal, wait));
 }
 
-/** Returns a hash that changes if an update of `lab`, or an edit of the user's stack, would build a different cluster. */
+/**
+ * Returns a hash that changes if an update of `lab`, or an edit of the user's stack, would build a different
+ * cluster.
+ */
 function buildHash(spec: LabSpec): string {
   const { topology, platform } = labRequestOf(spec);
   const secrets = Object.fromEntries(spec.stack.secretNames.map((name) => [name, name]));

@@ -5,7 +5,10 @@ import type { Load } from '../results/record.ts';
 import { startHostLoad } from './host-load.ts';
 import { round, type Journal } from './journal.ts';
 
-/** Detects CPU starvation of the nodes, the fabric and this host. A watchdog sleeps repeatedly, and reports late wake-ups. */
+/**
+ * Detects CPU starvation of the nodes, the fabric and this host. A watchdog sleeps repeatedly, and reports
+ * late wake-ups.
+ */
 export interface Watchdogs {
   /** Ignores a node until it rejoins. Call it before a fault on the node. */
   leave(node: string): void;
@@ -15,13 +18,19 @@ export interface Watchdogs {
 }
 
 const guestEveryMs = 200;
-/** A wake-up that is later than this is recorded individually. A healthy emulated machine rarely exceeds this delay. */
+/**
+ * A wake-up that is later than this is recorded individually. A healthy emulated machine rarely exceeds this
+ * delay.
+ */
 const lateMs = 250;
 const maxLateEntries = 500;
 
 const program = guestProgram(new URL('watchdog.pl', import.meta.url));
 const watch = perlCommand(program, guestEveryMs / 1000, lateMs / 1000);
-/** Runs the watchdog with real-time priority if the guest has chrt(1), so that it is late only if the guest itself gets no CPU time. */
+/**
+ * Runs the watchdog with real-time priority if the guest has chrt(1), so that it is late only if the guest
+ * itself gets no CPU time.
+ */
 export const watchdogCommand = `chrt -f 10 true 2>/dev/null && exec chrt -f 10 ${watch}; exec ${watch}`;
 
 /** Parses a line of watchdog.pl's output: `pace <time> <number of wake-ups> <longest delay>`. */

@@ -7,7 +7,10 @@ import { timingOf } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';
 import type { OpenedWindow } from './stage.ts';
 
-/** Returns the longest stall that passes. In virtual time, the measured `phases` give a second limit, and the lower one applies. */
+/**
+ * Returns the longest stall that passes. In virtual time, the measured `phases` give a second limit, and the
+ * lower one applies.
+ */
 export function budgetOf(
   window: OpenedWindow,
   { stack, settings, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
@@ -23,15 +26,17 @@ export function budgetOf(
       ? noTakeoverBudget(window)
       : withTakeoverDelay(stack.budget(window.takeover, settings), window.heldUpMs);
   if (phases === undefined) return budget;
-  // Even if no takeover is expected, the service may restart, and its clients then wait as they would after a crash.
+  // Even if no takeover is expected, the service may restart, and its clients then wait as they would after a
+  // crash.
   const restartTimings =
     window.cause === 'none' ? [stack.timing({ ...window.takeover, cause: 'node-lost' }, settings)] : [];
   return tightBudget({ budget, phases }, [timingOf(window, stack, settings), ...restartTimings]);
 }
 
 /**
- * Returns the budget of a service other than the main one. It gets the main service's calculated budget, unless the events show that its
- * address moved. In that case it gets its own budget for a takeover, if that is larger.
+ * Returns the budget of a service other than the main one. It gets the main service's calculated budget,
+ * unless the events show that its address moved. In that case it gets its own budget for a takeover, if that
+ * is larger.
  * @param events the events of the window
  */
 export function additionalServiceBudget(
@@ -49,7 +54,10 @@ export function additionalServiceBudget(
   return own.seconds > mainBudget.seconds ? own : mainBudget;
 }
 
-/** Adds the time for which a scenario blocks the takeover. It counts twice, because TCP's back-off can make clients wait as long again. */
+/**
+ * Adds the time for which a scenario blocks the takeover. It counts twice, because TCP's back-off can make
+ * clients wait as long again.
+ */
 function withTakeoverDelay(budget: Budget, heldUpMs: number | undefined): Budget {
   if (heldUpMs === undefined) return budget;
   const seconds = Math.ceil(heldUpMs / 1000);

@@ -7,7 +7,10 @@ import { pause, waitFor, type PollResult } from '../util/time/wait.ts';
 const requiredWrites = 20;
 /** A writer counts as on schedule if it is at most this far behind. */
 const caughtUpMs = 500;
-/** Lateness is only judged after this many writes: the first ones open the file, and a restored machine has cold caches. */
+/**
+ * Lateness is only judged after this many writes: the first ones open the file, and a restored machine has
+ * cold caches.
+ */
 const warmUpWrites = 5;
 /** How long a writer is observed before it can be called too slow. */
 const minObservationMs = 15_000;
@@ -26,7 +29,10 @@ export interface WriterWaitOptions {
   signal: AbortSignal;
 }
 
-/** Waits until every client has had 20 more writes acknowledged. @throws InfrastructureError if a writer ended */
+/**
+ * Waits until every client has had 20 more writes acknowledged.
+ * @throws InfrastructureError if a writer ended
+ */
 export async function untilAllWrite(
   writers: readonly RunningWriter[],
   options: WriterWaitOptions,
@@ -54,9 +60,10 @@ export function tooSlow(earlier: Backlog, now: Backlog, leftMs: number): boolean
 }
 
 /**
- * Waits until every writer is back on schedule. On a slow host, a write can take as long as the interval, so that a writer never
- * catches up; this is not the cluster's fault.
- * @returns undefined if all caught up; otherwise a description of the slow writers, as soon as it is clear that they cannot
+ * Waits until every writer is back on schedule. On a slow host, a write can take as long as the interval, so
+ * that a writer never catches up; this is not the cluster's fault.
+ * @returns undefined if all caught up; otherwise a description of the slow writers, as soon as it is clear
+ *   that they cannot
  * @throws InfrastructureError if a writer ended, TimeoutError if one does not write
  */
 export async function caughtUp(
@@ -82,7 +89,8 @@ export async function caughtUp(
 
 /**
  * Waits until every writer is on schedule, i.e. reports each write within two intervals.
- * @returns undefined, or the writers that are still late after half a minute; the run continues, but its verdict will be unknown
+ * @returns undefined, or the writers that are still late after half a minute; the run continues, but its
+ *   verdict will be unknown
  * @throws InfrastructureError if a writer ended
  */
 export async function untilOnSchedule(
@@ -109,7 +117,10 @@ function lateness({ behindMs }: RunningWriter, toleranceMs: number): string | un
   return behindMs > toleranceMs ? `${(behindMs / 1000).toFixed(1)} s behind` : undefined;
 }
 
-/** Waits for all writers whose client is up. @param whyNotDone returns a reason to keep waiting, or undefined if there is none */
+/**
+ * Waits for all writers whose client is up.
+ * @param whyNotDone returns a reason to keep waiting, or undefined if there is none
+ */
 async function waitForAll(
   writers: readonly RunningWriter[],
   awaited: string,

@@ -3,8 +3,8 @@ import type { Monitor, MonitorEvent } from '../stack.ts';
 import type { EventKind } from '../results/events/event-kinds.ts';
 
 /**
- * Reports when a server gets or loses an address of the service, even if it never sends a frame from that address. Needs iproute2 3.14, the
- * first version whose `ip monitor` prints the time.
+ * Reports when a server gets or loses an address of the service, even if it never sends a frame from that
+ * address. Needs iproute2 3.14, the first version whose `ip monitor` prints the time.
  */
 export function addressWatch(node: string, addresses: readonly string[]): Monitor {
   const printCurrent = addresses
@@ -22,7 +22,10 @@ export function addressWatch(node: string, addresses: readonly string[]): Monito
   };
 }
 
-/** For a service without data: reports the server that has the service address as primary, as if the address were a replica. */
+/**
+ * For a service without data: reports the server that has the service address as primary, as if the address
+ * were a replica.
+ */
 export function addressAsReplica(node: string, address: string): Monitor {
   return {
     ...addressWatch(node, [address]),
@@ -34,7 +37,10 @@ export function addressAsReplica(node: string, address: string): Monitor {
   };
 }
 
-/** Reads a line of `ip -o address` or `ip -o -ts monitor address`. Returns undefined if it is about another address. */
+/**
+ * Reads a line of `ip -o address` or `ip -o -ts monitor address`. Returns undefined if it is about another
+ * address.
+ */
 export function parseAddressLine(
   line: string,
   addresses: readonly string[],

@@ -57,7 +57,10 @@ const definitions: [name: string, description: string, schema: Setting['schema']
   ],
 ];
 
-/** Settings that every stack accepts. They choose what runs beside the built-in writers: the user's own client, and load. */
+/**
+ * Settings that every stack accepts. They choose what runs beside the built-in writers: the user's own
+ * client, and load.
+ */
 export const applicationSettings: readonly Setting[] = definitions.map(([name, description, schema]) => ({
   ...{ name, description, schema },
   defaults: { period: '', current: '' },
@@ -79,7 +82,10 @@ export function buildSettingsOf(settings: Settings): Settings {
   return Object.fromEntries(Object.entries(settings).filter(([name]) => !isPerRun(name)));
 }
 
-/** Returns a message for each setting that would have no effect, because `load` or `client.command` is not set. */
+/**
+ * Returns a message for each setting that would have no effect, because `load` or `client.command` is not
+ * set.
+ */
 export function unusedSettingMessages(settings: Settings): string[] {
   return applicationSettings.flatMap(({ name }) => {
     const needed = name.startsWith('load') ? 'load' : 'client.command';
@@ -98,10 +104,16 @@ export function platformOf(stack: Stack, edition: Edition, settings: Settings): 
     : { ...platform, parent, image: { ...image, packages: [...image.packages, ...added] } };
 }
 
-/** True for `nfs-append`, `smb-append` and `block-append`, whose clients append to a file on a mounted file system. */
+/**
+ * True for `nfs-append`, `smb-append` and `block-append`, whose clients append to a file on a mounted file
+ * system.
+ */
 export const writesToMount = ({ kind }: Workload): boolean => kind.endsWith('-append');
 
-/** Returns why the requested background load cannot run on a cluster; undefined if it can, or if no load was requested. */
+/**
+ * Returns why the requested background load cannot run on a cluster; undefined if it can, or if no load was
+ * requested.
+ */
 export function whyNoLoad(stack: Stack, settings: Settings): string | undefined {
   if (!('load' in settings)) return undefined;
   const workloads = stack.services?.(settings).map(({ workload }) => workload) ?? [stack.workload(settings)];

@@ -18,7 +18,10 @@ export interface FaultTargets {
   clusterService: string;
   /** Returns a command that starts the cluster manager on a node, unless it is already running. */
   revive: (node: string) => OperatorCommand;
-  /** Returns a command that clears the failures of a node, so that the manager retries. Absent if it tracks no failures. */
+  /**
+   * Returns a command that clears the failures of a node, so that the manager retries. Absent if it tracks no
+   * failures.
+   */
   clearFailures?: (node: string) => OperatorCommand;
   /** The daemons that scenarios may kill. The first one sends the heartbeats. */
   daemons: readonly Daemon[];
@@ -28,9 +31,14 @@ export interface FaultTargets {
   fenceLevels?: (victim: string) => readonly FenceLevel[];
   /** The helper node that runs the quorum device. */
   quorumDevice?: string;
-  /** Present with SBD, where a server resets itself. `disks` names the SBD disks, which are device-mapper devices on a helper node. */
+  /**
+   * Present with SBD, where a server resets itself. `disks` names the SBD disks, which are device-mapper
+   * devices on a helper node.
+   */
   sbd?: { watchdogMs: number; disks?: { node: string; names: readonly string[] } };
-  /** The helper node with the shared disk, if there are no replicas. `replication` then describes that disk. */
+  /**
+   * The helper node with the shared disk, if there are no replicas. `replication` then describes that disk.
+   */
   sharedDisk?: string;
   /** How long a server that boots alone waits for its peer before it starts the service. */
   bootAlone: {
@@ -47,7 +55,10 @@ export interface FaultTargets {
     silenceMs: number;
     /** True if writes then stay blocked until the peer is fenced (default: `fences`). */
     waitsForFencing?: boolean | undefined;
-    /** The backing disk of each replica: a device-mapper device with one linear target. Empty if the service stores no data. */
+    /**
+     * The backing disk of each replica: a device-mapper device with one linear target. Empty if the service
+     * stores no data.
+     */
     backingDisk: string;
     /** Where the active server mounts the data. */
     mountPoint: string;
@@ -82,7 +93,10 @@ export interface Daemon {
   process: string;
   /** The systemd service that starts the daemon. */
   service: string;
-  /** After a kill, bring the daemon back with `systemctl start`, because `restart` would also restart other units. */
+  /**
+   * After a kill, bring the daemon back with `systemctl start`, because `restart` would also restart other
+   * units.
+   */
   startsAlone?: true;
 }
 

@@ -14,7 +14,10 @@ interface MarkerOptions extends Pick<PhaseMarker, 'shorten' | 'setting' | 'timer
   governedBy?: string | undefined;
 }
 
-/** Returns a marker that recognises the event that ends a phase. Defaults come from the table in lab/results/phases.ts. */
+/**
+ * Returns a marker that recognises the event that ends a phase. Defaults come from the table in
+ * lab/results/phases.ts.
+ */
 export function phase(name: PhaseName, options: MarkerOptions = {}): PhaseMarker {
   const { on, about, ends = phases[name].ends ?? [], settings = {}, shorten, timer } = options;
   const candidateSettings = options.governedBy === undefined ? phases[name].settings : undefined;

@@ -4,7 +4,10 @@ import { sum } from '../results/figures.ts';
 
 /** The parts of a stall that can be calculated from the settings. */
 export interface Timing {
-  /** The timers that add to the stall on any host. Each has a range, because its length depends on when the fault happens. */
+  /**
+   * The timers that add to the stall on any host. Each has a range, because its length depends on when the
+   * fault happens.
+   */
   timers: readonly {
     name: string;
     leastSeconds: number;
@@ -16,17 +19,24 @@ export interface Timing {
   /** The longest time that clients need to return once the service is back. */
   clients: {
     mostSeconds: (outageSeconds: number) => number;
-    /** The longest time to expect if features such as portblock, or an early end of the grace period, work. */
+    /**
+     * The longest time to expect if features such as portblock, or an early end of the grace period, work.
+     */
     expectedSeconds?: (outageSeconds: number) => number;
     /** True if the clients' delay grows with the length of the outage. */
     grows: boolean;
     from: string;
   };
-  /** Earlier runs may differ in these settings, because each run's own timers are subtracted from its outage. */
+  /**
+   * Earlier runs may differ in these settings, because each run's own timers are subtracted from its outage.
+   */
   settings: readonly string[];
 }
 
-/** A stall of an earlier run: how long the service was down (`awaySeconds`), and how long the clients then took to resume. */
+/**
+ * A stall of an earlier run: how long the service was down (`awaySeconds`), and how long the clients then
+ * took to resume.
+ */
 export interface EarlierStall {
   timing: Timing;
   awaySeconds: number;
@@ -34,12 +44,15 @@ export interface EarlierStall {
 }
 
 /**
- * Predicts a stall from timers and earlier runs, without using any measurement of the run itself. "Work" is the part of an outage that the
- * timers do not explain, such as starting the service.
- * - The floor is the sum of the shortest timers, minus one write interval, because a stall can begin that long after the fault.
- * - The expected stall is the sum of the likely timers, the median work of earlier runs, and the time that their clients added.
- * - The band runs from the shortest timers and work to the longest timers, work and client delay. The range of the work is widened by its
- * median / (number of runs + 1), because a few runs do not show the full range.
+ * Predicts a stall from timers and earlier runs, without using any measurement of the run itself. "Work" is
+ * the part of an outage that the timers do not explain, such as starting the service.
+ * - The floor is the sum of the shortest timers, minus one write interval, because a stall can begin that
+ *   long after the fault.
+ * - The expected stall is the sum of the likely timers, the median work of earlier runs, and the time that
+ *   their clients added.
+ * - The band runs from the shortest timers and work to the longest timers, work and client delay. The range
+ *   of the work is widened by its median / (number of runs + 1), because a few runs do not show the full
+ *   range.
  * @param basis describes the earlier runs
  */
 export function predict(
@@ -70,7 +83,8 @@ export function predict(
   const longestOutage = Math.max(0, most + mostWork + margin);
   const client = Math.min(clients.mostSeconds(outage), clientSecondsOf(timing, earlier, outage));
   const fromSeconds = least + leastWork - margin - intervalMs / 1000;
-  // If an earlier stall was shorter than its floor, the timers do not always block the clients, so let the band go lower.
+  // If an earlier stall was shorter than its floor, the timers do not always block the clients, so let the
+  // band go lower.
   const doesFloorApply = earlier.every(
     (each) =>
       each.awaySeconds + each.clientSeconds >= totalOf(each.timing, 'leastSeconds') - intervalMs / 1000,

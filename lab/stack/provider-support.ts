@@ -13,7 +13,10 @@ const names: Readonly<Record<Capability, string>> = {
   fence: 'fencing',
 };
 
-/** Returns a message that lists the required capabilities that the provider lacks, or undefined if it has them all. */
+/**
+ * Returns a message that lists the required capabilities that the provider lacks, or undefined if it has them
+ * all.
+ */
 export function whyUnsupported(
   { name, capabilities }: Pick<Provider, 'name' | 'capabilities'>,
   needs: readonly Capability[],

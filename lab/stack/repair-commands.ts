@@ -6,7 +6,9 @@ interface Runner {
   observe: (ms: number) => Promise<void>;
 }
 
-/** Runs a command with retries, because a cluster manager that has just started, or is busy, may refuse it. */
+/**
+ * Runs a command with retries, because a cluster manager that has just started, or is busy, may refuse it.
+ */
 export async function runWithRetries(stage: Runner, command: OperatorCommand, triesLeft = 10): Promise<void> {
   await stage.runCommand(command).catch(async (error: unknown) => {
     if (!(error instanceof CommandError) || triesLeft === 1) throw error;

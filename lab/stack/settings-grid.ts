@@ -21,8 +21,8 @@ export interface Cell {
 const maxCells = 200;
 
 /**
- * Parses the `name=a,b,c` arguments of --set. A text that is valid as one value, e.g. `nfs.mountOptions=hard,proto=tcp`, is not split.
- * Repeating a name adds more values.
+ * Parses the `name=a,b,c` arguments of --set. A text that is valid as one value, e.g.
+ * `nfs.mountOptions=hard,proto=tcp`, is not split. Repeating a name adds more values.
  * @throws UsageError if an argument has no name or no value
  */
 export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[]): Axis[] {
@@ -45,8 +45,10 @@ export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[])
 
 /**
  * Returns every combination of the axes' values. The last axis varies fastest.
- * @param given the user's other settings. Do not add defaults, because they would override recommended=on or the values in a twin's files
- * @throws UsageError if nothing varies, or if the stack rejects combinations; the message lists each with the rule that it violates
+ * @param given the user's other settings. Do not add defaults, because they would override recommended=on or
+ *   the values in a twin's files
+ * @throws UsageError if nothing varies, or if the stack rejects combinations; the message lists each with the
+ *   rule that it violates
  */
 export function cellsOf(
   stack: Stack,

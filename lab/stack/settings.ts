@@ -37,7 +37,8 @@ export function resolveSettings(
       return setting.isOptional === true && value === '' ? [] : [[setting.name, value]];
     }),
   );
-  // `asWritten` lists settings for which a twin's files keep their own values. Remove those that the user has overridden.
+  // `asWritten` lists settings for which a twin's files keep their own values. Remove those that the user has
+  // overridden.
   if (typeof all['asWritten'] === 'string' && !('asWritten' in given))
     all['asWritten'] = all['asWritten']
       .split('; ')
@@ -72,7 +73,9 @@ export function checkedSettings(
   return values;
 }
 
-/** Flattens nested settings, e.g. `nfs: {version: 3}` becomes the path `['nfs', 'version']` with the value 3. */
+/**
+ * Flattens nested settings, e.g. `nfs: {version: 3}` becomes the path `['nfs', 'version']` with the value 3.
+ */
 export function flattenSettings(
   value: unknown,
   path: readonly string[] = [],
@@ -125,7 +128,10 @@ export function rememberStackFile(stack: string, file: string): void {
   files.set(stack, file);
 }
 
-/** Returns the command that lists the settings of a stack. For a user's own stack, the command names the stack's file. */
+/**
+ * Returns the command that lists the settings of a stack. For a user's own stack, the command names the
+ * stack's file.
+ */
 export function settingsCommand(stack: string): string {
   return `lab list settings --stack ${shellQuote(files.get(stack) ?? stack)}`;
 }

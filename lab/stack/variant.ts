@@ -2,7 +2,8 @@ import type { Settings, Stack } from '../stack.ts';
 import { resolveSettings } from './settings.ts';
 
 /**
- * Returns a stack that is a copy of `stack` with a different name and different defaults for the `current` edition.
+ * Returns a stack that is a copy of `stack` with a different name and different defaults for the `current`
+ * edition.
  * @throws UsageError for an unknown setting, an invalid value, or values that contradict each other
  */
 export function variantOf(

@@ -14,7 +14,9 @@ export function withResolvers<T>() {
   return { promise, resolve, reject };
 }
 
-/** Runs tasks concurrently. The first failure aborts the others, and is thrown once all of them have ended. */
+/**
+ * Runs tasks concurrently. The first failure aborts the others, and is thrown once all of them have ended.
+ */
 export async function together<T>(
   tasks: readonly ((signal: AbortSignal) => Promise<T>)[],
   signal?: AbortSignal,

@@ -12,8 +12,8 @@ export const exitCode = {
 export type ExitCode = (typeof exitCode)[keyof typeof exitCode];
 
 /**
- * An error that the user can act on: `message` says what happened, with the values, and `hint` what to do. The command line
- * reports every other error as a bug in lab.
+ * An error that the user can act on: `message` says what happened, with the values, and `hint` what to do.
+ * The command line reports every other error as a bug in lab.
  */
 export class LabError extends Error {
   readonly hint: string | undefined;
@@ -41,7 +41,10 @@ export class HostError extends LabError {
   }
 }
 
-/** A machine, the virtual network or a connection failed. This is a failure of the test setup, unless it is a `NotRecoveredError`. */
+/**
+ * A machine, the virtual network or a connection failed. This is a failure of the test setup, unless it is a
+ * `NotRecoveredError`.
+ */
 export class InfrastructureError extends LabError {
   constructor(message: string, hint?: string, cause?: unknown) {
     super(message, { exitCode: exitCode.unknown, cause, hint });
@@ -86,8 +89,9 @@ export class StartError extends InfrastructureError {
 }
 
 /**
- * The cluster did not recover in time: its clients stay blocked, or the service does not come back. When a scenario throws this,
- * the scenario ends, but the checks still judge the run. Any other `InfrastructureError` marks the run as broken.
+ * The cluster did not recover in time: its clients stay blocked, or the service does not come back. When a
+ * scenario throws this, the scenario ends, but the checks still judge the run. Any other
+ * `InfrastructureError` marks the run as broken.
  */
 export class NotRecoveredError extends InfrastructureError {}
 
@@ -134,7 +138,10 @@ export function hostFailure(failure: string, cause: unknown, hint?: string): Hos
   return new HostError(`${failure}: ${messageOf(cause)}`, hint, cause);
 }
 
-/** Turns a failed system call into a HostError whose message begins with `failure`. Other errors are rethrown unchanged. */
+/**
+ * Turns a failed system call into a HostError whose message begins with `failure`. Other errors are rethrown
+ * unchanged.
+ */
 export function explainSystemError<T>(failure: string, work: Promise<T>): Promise<T> {
   return work.catch((error: unknown) => {
     if (!(error instanceof Error && 'syscall' in error)) throw error;

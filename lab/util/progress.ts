@@ -1,4 +1,7 @@
-/** Marks the steps that build or wait for a cluster, so that time estimates can tell them apart from the run itself. */
+/**
+ * Marks the steps that build or wait for a cluster, so that time estimates can tell them apart from the run
+ * itself.
+ */
 export type StepId = 'provision' | 'wait-for-lab';
 
 /** Receives progress reports, so that the code that does the work never prints anything itself. */

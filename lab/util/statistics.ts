@@ -25,7 +25,8 @@ export interface Distribution {
 }
 
 /**
- * Median, quartiles and extremes; quantiles between two values are interpolated (Hyndman and Fan 1996, definition 7).
+ * Median, quartiles and extremes; quantiles between two values are interpolated (Hyndman and Fan 1996,
+ * definition 7).
  * @returns null for an empty list
  */
 export function distributionOf(values: readonly number[]): Distribution | null {

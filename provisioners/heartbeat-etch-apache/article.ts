@@ -3,8 +3,8 @@ import { debianEtch } from '../../lab/machines/platforms/debian-etch.ts';
 import { serverWithCable, type Article } from '../parts/period-edition.ts';
 
 /**
- * The article's machines; it mentions no client. Its network cards eth0 and eth1 are eth1 and eth2 here, because providers use eth0
- * themselves.
+ * The article's machines; it mentions no client. Its network cards eth0 and eth1 are eth1 and eth2 here,
+ * because providers use eth0 themselves.
  */
 const machines = Topology.parse({
   domain: 'morot.local',

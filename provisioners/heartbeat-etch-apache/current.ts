@@ -204,9 +204,9 @@ const apacheSection: PlanSection = {
 };
 
 /**
- * Returns /etc/ha.d/resource.d/apache2, which heartbeat prefers to the init script of that name. The `status` of Debian 12's init script
- * also prints journal lines, and heartbeat mistakes an old "Stopped" in them for the current state. `start` returns when the port is open
- * (state 0A of /proc/net/tcp is LISTEN).
+ * Returns /etc/ha.d/resource.d/apache2, which heartbeat prefers to the init script of that name. The `status`
+ * of Debian 12's init script also prints journal lines, and heartbeat mistakes an old "Stopped" in them for
+ * the current state. `start` returns when the port is open (state 0A of /proc/net/tcp is LISTEN).
  */
 export function apacheResourceScript(): string {
   return guestProgram(new URL('../parts/web/apache-resource.sh', import.meta.url));

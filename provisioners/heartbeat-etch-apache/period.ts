@@ -10,7 +10,10 @@ import { section } from './article.ts';
 
 const servers = ['debian1', 'debian2'];
 
-/** The article's own commands and files. They are only printed, because no Vagrant box of Debian 4.0 is available. */
+/**
+ * The article's own commands and files. They are only printed, because no Vagrant box of Debian 4.0 is
+ * available.
+ */
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Serveur Linux haute disponibilité, on Debian Etch (4.0)',
@@ -159,7 +162,9 @@ function heartbeat(settings: Settings): PlanSection {
   };
 }
 
-/** Returns ha.cf. The article's second variant, which has a serial line, omits udpport and broadcasts on eth0. */
+/**
+ * Returns ha.cf. The article's second variant, which has a serial line, omits udpport and broadcasts on eth0.
+ */
 function haCf(settings: Settings): string {
   return [
     'node debian1 debian2',

@@ -5,8 +5,9 @@ import { nic } from '../parts/cluster/machines.ts';
 import type { Article } from '../parts/period-edition.ts';
 
 /**
- * The article's two servers; it describes no client. Their network cards are numbered differently than in the article, because providers
- * use eth0 themselves. The article gives DRBD a network, 192.168.2.0, but no card for it; here DRBD uses eth4.
+ * The article's two servers; it describes no client. Their network cards are numbered differently than in the
+ * article, because providers use eth0 themselves. The article gives DRBD a network, 192.168.2.0, but no card
+ * for it; here DRBD uses eth4.
  */
 const machines = Topology.parse({
   domain: 'linuxfellaz.net',

@@ -55,7 +55,8 @@ export function lunClients(settings: Settings): Clients {
         ...writers.map(({ client }) => awaitDisk(diskOf(client, ha))),
         printRecords(writers, (client) => diskOf(client, ha)),
       ].join('\n'),
-    // `work` reads other clients' LUNs. First unmount every LUN, and log out and back in to drop the cached blocks.
+    // `work` reads other clients' LUNs. First unmount every LUN, and log out and back in to drop the cached
+    // blocks.
     whileReading: async (lab, signal, work) => {
       const onAll = (command: string): Promise<unknown> =>
         Promise.all(clients.map((name) => lab.machine(name).exec(command, { timeoutMs: 120_000, signal })));
@@ -75,7 +76,10 @@ export function lunClients(settings: Settings): Clients {
   };
 }
 
-/** Returns a function that reads the writers' records from the LUN files: on both replicas with `ha`, otherwise on the first server. */
+/**
+ * Returns a function that reads the writers' records from the LUN files: on both replicas with `ha`,
+ * otherwise on the first server.
+ */
 export function storedInLuns(ha: boolean): ReplicaReader {
   const fileOf = (client: string): string => lunFiles(ha)[lunOf(client)] ?? '/dev/null';
   if (ha)
@@ -115,7 +119,10 @@ async function sessionHealth(
   ];
 }
 
-/** Checks that the clients can read each other's files over NFS, and that each can write to its LUN and read the data back. */
+/**
+ * Checks that the clients can read each other's files over NFS, and that each can write to its LUN and read
+ * the data back.
+ */
 async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health> {
   const [token, path] = [hexToken('health', 16), `${mountPoint}/.health`];
   const command = `echo ${token} > ${path} && sync ${path} && echo 3 > /proc/sys/vm/drop_caches && cat ${path}`;
@@ -128,9 +135,9 @@ async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health
 }
 
 /**
- * `records <disk or file> <name>` prints a file of that file system as one line of base64, or `-` if the file is missing. It mounts a
- * copy, which replays the journal and leaves the original unchanged. After failed writes, some data and file names may exist only in the
- * journal.
+ * `records <disk or file> <name>` prints a file of that file system as one line of base64, or `-` if the file
+ * is missing. It mounts a copy, which replays the journal and leaves the original unchanged. After failed
+ * writes, some data and file names may exist only in the journal.
  */
 const records = `records() (
   set -e

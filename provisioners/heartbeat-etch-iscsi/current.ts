@@ -122,7 +122,10 @@ function replicatedDevice(settings: Settings): PlanSection {
   };
 }
 
-/** Returns commands that create the LUN files fully allocated, so that a later write to a LUN does not have to allocate blocks. */
+/**
+ * Returns commands that create the LUN files fully allocated, so that a later write to a LUN does not have to
+ * allocate blocks.
+ */
 function createLuns(settings: Settings): string[] {
   const files = lunFiles(flagSetting(settings, 'iscsi.ha'));
   return [

@@ -28,13 +28,19 @@ export const topology = (settings?: Settings): Topology => withSerialLine(curren
 /** Names and paths of the current edition. */
 export const layout = {
   ...howtoLayout,
-  /** The device that disk faults act on. A logical volume is already a device-mapper device, so no extra one is needed. */
+  /**
+   * The device that disk faults act on. A logical volume is already a device-mapper device, so no extra one
+   * is needed.
+   */
   dataDisk: 'vol-data',
   volume: { physicalVolume: '/dev/loop0', group: 'vol', name: 'data' },
   /** Space that is left free in the volume group for snapshots. */
   spareMib: 8,
   dataOffsetMib: firstExtentMib,
-  /** The folder of the LUN files: on the replicated device (iscsi.ha=on), or on the server's own disk as in the article. */
+  /**
+   * The folder of the LUN files: on the replicated device (iscsi.ha=on), or on the server's own disk as in
+   * the article.
+   */
   lunFolder: '/data/iscsi',
   localLunFolder: '/home/iSCSI',
   iqn: 'iqn.2001-04.com.example:storage.disk2.sys1.xyz',
@@ -45,13 +51,18 @@ export const layout = {
   nic: 'bond0',
 } as const;
 
-/** Returns the paths of the LUNs' backing files. Here and below, `ha` is the value of the setting iscsi.ha. */
+/**
+ * Returns the paths of the LUNs' backing files. Here and below, `ha` is the value of the setting iscsi.ha.
+ */
 export function lunFiles(ha: boolean): string[] {
   const folder = ha ? layout.lunFolder : layout.localLunFolder;
   return layout.lunNames.map((name) => `${folder}/${name}`);
 }
 
-/** Returns where the clients reach the target: at the service address with iscsi.ha=on, otherwise at the first server. */
+/**
+ * Returns where the clients reach the target: at the service address with iscsi.ha=on, otherwise at the first
+ * server.
+ */
 export function portal(ha: boolean): Portal {
   return { iqn: layout.iqn, address: ha ? layout.service : addressOn(current, layout.preferred, 'cluster') };
 }

@@ -12,7 +12,10 @@ import { bondOptions } from './settings.ts';
 
 const servers = ['master', 'slave'];
 
-/** The article's own commands and files. They are only printed, because no Vagrant box of Debian 4.0 is available. */
+/**
+ * The article's own commands and files. They are only printed, because no Vagrant box of Debian 4.0 is
+ * available.
+ */
 export function periodPlan(settings: Settings): PlanContent {
   const target = flagSetting(settings, 'iscsi.ha') ? ' iscsi-target' : '';
   return {
@@ -111,7 +114,10 @@ const drbdSources = run(
   { why: 'Corrected: the article installs kernel-headers, which Etch calls linux-headers.' },
 );
 
-/** Returns drbd.conf. It is the one from the heartbeat-sarge article, with the whitespace changed to match this article. */
+/**
+ * Returns drbd.conf. It is the one from the heartbeat-sarge article, with the whitespace changed to match
+ * this article.
+ */
 function drbdConf(protocol: string, rateMib: number): string {
   const text = howto.howtoDrbdConf(protocol, rateMib, '/dev/dm-0', [
     { name: 'MASTER', label: 'MASTER', address: '192.168.2.1' },
@@ -140,7 +146,8 @@ const tests: PlanSection = {
   steps: [run(servers, 'Check that only MASTER has 192.168.178.174', ['ifconfig'])],
 };
 
-// The rest is what the article prepares for openQRM, in its chapters "Preparation of the Cluster" and "Setup of ISCSI".
+// The rest is what the article prepares for openQRM, in its chapters "Preparation of the Cluster" and "Setup
+// of ISCSI".
 
 function mysql(settings: Settings): PlanSection {
   const isolation = textSetting(settings, 'mysql.isolation').replace('-', ' ');

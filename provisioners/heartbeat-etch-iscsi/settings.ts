@@ -26,7 +26,9 @@ import { initiatorSettings } from '../parts/iscsi/iscsi-initiator.ts';
 import type { FileTarget } from '../parts/iscsi/iscsi-target.ts';
 import { layout, lunFiles } from './layout.ts';
 
-/** The space that the replicated file system needs in addition to the LUNs, e.g. for its journal and inodes. */
+/**
+ * The space that the replicated file system needs in addition to the LUNs, e.g. for its journal and inodes.
+ */
 const fileSystemMib = 32;
 
 export const settings: readonly Setting[] = [

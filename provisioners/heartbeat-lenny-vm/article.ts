@@ -3,8 +3,9 @@ import { debianLenny } from '../../lab/machines/platforms/debian-lenny.ts';
 import { serverWithCable, type Article } from '../parts/period-edition.ts';
 
 /**
- * The article's machines. Their eth0 and eth1 are eth1 and eth2 here, because the provider reserves eth0. The article has no
- * clients. It gives neither the virtual machine's address nor the size of /dev/sdb, so those two values are made up.
+ * The article's machines. Their eth0 and eth1 are eth1 and eth2 here, because the provider reserves eth0. The
+ * article has no clients. It gives neither the virtual machine's address nor the size of /dev/sdb, so those
+ * two values are made up.
  */
 const machines = Topology.parse({
   domain: 'example.org',

@@ -113,7 +113,10 @@ function heartbeat(settings: Settings): PlanSection {
   };
 }
 
-/** Time limit for the start of the virtual machine. If it expires, the start fails and heartbeat stops all resources. */
+/**
+ * Time limit for the start of the virtual machine. If it expires, the start fails and heartbeat stops all
+ * resources.
+ */
 const startSeconds = 180;
 
 function vmSection(settings: Settings): PlanSection {

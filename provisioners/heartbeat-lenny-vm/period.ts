@@ -12,7 +12,10 @@ const main = 'hauptserver';
 const backup = 'ausfallserver';
 const servers = [main, backup];
 
-/** The article's own commands and files. They are only printed, because a box of Debian 5.0 and VMware Server are unavailable. */
+/**
+ * The article's own commands and files. They are only printed, because a box of Debian 5.0 and VMware Server
+ * are unavailable.
+ */
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Redundante Servervirtualisierung, on Debian Lenny (5.0)',
@@ -101,7 +104,10 @@ function drbd(settings: Settings): PlanSection {
   };
 }
 
-/** The article's file, unchanged except for the settings. With a rate of 0 it has no syncer section, as in the article. */
+/**
+ * The article's file, unchanged except for the settings. With a rate of 0 it has no syncer section, as in the
+ * article.
+ */
 const drbdConf = (protocol: string, rate: number): string => `global {
   usage-count no;
 }

@@ -14,7 +14,10 @@ import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { autoFailbackSetting, heartbeatProblems, timeSettings } from '../parts/heartbeat/settings.ts';
 import { httpTimeoutProblems, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 
-/** The space for the disk image of the virtual machine, plus the overhead of the file system that holds the image. */
+/**
+ * The space for the disk image of the virtual machine, plus the overhead of the file system that holds the
+ * image.
+ */
 const smallestDeviceMib = 48;
 
 const defaultNote =

@@ -4,7 +4,10 @@ import { nic, node } from '../parts/cluster/machines.ts';
 import { withSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import type { Article } from '../parts/period-edition.ts';
 
-/** The article's machines. Their only network card is eth0 in the article; here it is eth1, because providers use eth0 themselves. */
+/**
+ * The article's machines. Their only network card is eth0 in the article; here it is eth1, because providers
+ * use eth0 themselves.
+ */
 const machines = Topology.parse({
   domain: 'example.com',
   networks: [{ name: 'lan', purpose: 'everything: heartbeat, replication and NFS', cidr: '192.168.0.0/24' }],

@@ -10,7 +10,10 @@ import { section } from './article.ts';
 
 const servers = ['server1', 'server2'];
 
-/** The article's own commands and files. They are only printed, because no Vagrant box of Debian 3.1 is available. */
+/**
+ * The article's own commands and files. They are only printed, because no Vagrant box of Debian 3.1 is
+ * available.
+ */
 export function periodPlan(settings: Settings): PlanContent {
   const serialLine = hasSerialLine(settings) ? [`baud ${defaultBaud}`, `serial ${serialPort}`] : [];
   return {

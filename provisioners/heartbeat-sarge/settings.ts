@@ -47,7 +47,10 @@ export const settings: readonly Setting[] = [
   recommendedSetting,
 ];
 
-/** Turns on heartbeat's safeguards, and shortens the NFS lease and grace times so that clients wait less for their locks. */
+/**
+ * Turns on heartbeat's safeguards, and shortens the NFS lease and grace times so that clients wait less for
+ * their locks.
+ */
 export const recommended: Settings = {
   ...safeSettings,
   'nfs.leaseTime': 30,

@@ -1,7 +1,10 @@
 import type { Budget } from '../../lab/stack.ts';
 import type { Delay } from './cluster-model.ts';
 
-/** Converts delays to the terms of a stall budget. The budget, the longest stall that passes, is the sum of its terms. */
+/**
+ * Converts delays to the terms of a stall budget. The budget, the longest stall that passes, is the sum of
+ * its terms.
+ */
 export function termsOf(delays: readonly Delay[]): Budget['terms'] {
   return delays.flatMap((delay) => {
     if (!('phase' in delay)) return delay;
@@ -10,7 +13,10 @@ export function termsOf(delays: readonly Delay[]): Budget['terms'] {
   });
 }
 
-/** Adds up the terms. Each is first rounded up to 0.1 s, because a budget is an upper bound and should be easy to read. */
+/**
+ * Adds up the terms. Each is first rounded up to 0.1 s, because a budget is an upper bound and should be easy
+ * to read.
+ */
 export function budgetOf(terms: Budget['terms']): Budget {
   const rounded = terms.map((term) => ({ ...term, seconds: roundToTenths(term.seconds, Math.ceil) }));
   return { seconds: roundToTenths(sum(rounded), Math.round), terms: rounded };

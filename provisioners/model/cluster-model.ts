@@ -16,7 +16,10 @@ import type {
 import type { FaultTargets, Daemon } from '../../lab/stack/fault-targets.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
 
-/** Describes a cluster for one set of settings. `stackOf` derives health checks, phases, budgets and fault targets from it. */
+/**
+ * Describes a cluster for one set of settings. `stackOf` derives health checks, phases, budgets and fault
+ * targets from it.
+ */
 export interface ClusterModel {
   manager: Manager;
   /** Disk and replication faults target the first volume. */
@@ -28,7 +31,9 @@ export interface ClusterModel {
   /** Health checks for machines and programs that belong to no service. */
   health?: HealthCheck;
   monitors?: readonly Monitor[];
-  /** Debian packages whose versions are recorded, in addition to the packages of the manager and the services. */
+  /**
+   * Debian packages whose versions are recorded, in addition to the packages of the manager and the services.
+   */
   packages?: readonly string[];
   /** Files that are saved with the record of a run, in addition to the manager's files. */
   files?: readonly string[];
@@ -43,9 +48,15 @@ export interface Manager {
   parse: Monitor['parse'];
   /** The manager's logs and configuration files that are saved with the record of a run. */
   files: readonly string[];
-  /** Checks the manager's status on a server. The first condition must be cluster membership, because the wait for redundancy reads only that one. */
+  /**
+   * Checks the manager's status on a server. The first condition must be cluster membership, because the wait
+   * for redundancy reads only that one.
+   */
   status(server: string, others: readonly string[]): Reading<Health>;
-  /** Lists what endangers the next takeover although the server is a member, such as a ban or a dead Corosync link. */
+  /**
+   * Lists what endangers the next takeover although the server is a member, such as a ban or a dead Corosync
+   * link.
+   */
   obstacles?(server: string): Reading<Health>;
   networks: Pick<FaultTargets['networks'], 'heartbeat' | 'serialLine' | 'quorum'>;
   targets: Pick<
@@ -81,8 +92,8 @@ export interface Manager {
 }
 
 /**
- * Either a timer, or an allowance: a fixed time granted for work such as running scripts. Only the budget uses allowances; the prediction
- * takes the duration of such work from earlier runs.
+ * Either a timer, or an allowance: a fixed time granted for work such as running scripts. Only the budget
+ * uses allowances; the prediction takes the duration of such work from earlier runs.
  */
 export type Delay = Timer | Budget['terms'][number];
 
@@ -142,7 +153,10 @@ export interface ServiceModel {
   minors: readonly number[];
   /** Where the active server mounts the service's data; empty if the service has no file system. */
   mountPoint: string;
-  /** A server counts as active if it has all these parts and is DRBD Primary. A part that a setting has disabled stays in the list, but is ignored. */
+  /**
+   * A server counts as active if it has all these parts and is DRBD Primary. A part that a setting has
+   * disabled stays in the list, but is ignored.
+   */
   parts: readonly Part[];
   /** An additional health check of the active server. */
   whileActive?: ((server: string) => Reading<Health>) | undefined;
@@ -173,39 +187,53 @@ export interface Clients {
   workload: Workload;
   /** The phases from the start of the service on a server to the next write. */
   phases(server: string): PhaseMarker[];
-  /** Returns the longest time that the clients add to a stall after the service was unavailable for `outageSeconds`. */
+  /**
+   * Returns the longest time that the clients add to a stall after the service was unavailable for
+   * `outageSeconds`.
+   */
   terms(outageSeconds: number, takeover: Takeover): Budget['terms'];
-  /** Describes the clients' delay for predicting a stall, e.g. whether it grows with the outage. `terms` gives its maximum. */
+  /**
+   * Describes the clients' delay for predicting a stall, e.g. whether it grows with the outage. `terms` gives
+   * its maximum.
+   */
   timing(takeover: Takeover): Omit<Timing['clients'], 'mostSeconds'>;
   monitors?: (client: string) => Monitor[];
   health: HealthCheck;
   /** Returns a command that reconnects a client to the service after the client has rebooted. */
   attach?: ((client: string) => string) | undefined;
   /**
-   * Returns a command that prints each writer's records as a line of base64, bypassing the cache of the client that reads them. `reader` is
-   * the index of that client.
+   * Returns a command that prints each writer's records as a line of base64, bypassing the cache of the
+   * client that reads them. `reader` is the index of that client.
    */
   read?: ((writers: readonly WriterData[], reader: number) => string) | undefined;
   /** Prepares the clients for `read`, e.g. by unmounting their disks, runs `work`, and then restores them. */
   whileReading?: <T>(lab: Reachable, signal: AbortSignal, work: () => Promise<T>) => Promise<T>;
 }
 
-/** Commands to run on a server, and a parser for their output. To save time, all of a server's readings run as one script. */
+/**
+ * Commands to run on a server, and a parser for their output. To save time, all of a server's readings run as
+ * one script.
+ */
 export interface Reading<T> {
-  /** Commands by name. Readings that use the same name must use the same command, because only one of them is run. */
+  /**
+   * Commands by name. Readings that use the same name must use the same command, because only one of them is
+   * run.
+   */
   commands: Readonly<Record<string, string>>;
   read(output: (name: string) => string): T;
 }
 
 /**
- * Something that the active server has, e.g. an address. `read` returns whether this server has it (`here`) and a description for messages
- * (`found`), or undefined if the server's configuration does not use the part.
+ * Something that the active server has, e.g. an address. `read` returns whether this server has it (`here`)
+ * and a description for messages (`found`), or undefined if the server's configuration does not use the part.
  */
 export interface Part extends Reading<{ here: boolean; found: string } | undefined> {
   allowedOnStandby?: boolean;
 }
 
-/** `thorough` adds slow checks, such as test writes. A health check does not throw if a node fails to respond. */
+/**
+ * `thorough` adds slow checks, such as test writes. A health check does not throw if a node fails to respond.
+ */
 export type HealthCheck = (
   lab: Reachable,
   options: { thorough: boolean; active: readonly string[]; signal?: AbortSignal },

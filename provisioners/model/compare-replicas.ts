@@ -14,8 +14,8 @@ const inSyncCommand = ({ minor }: Volume): string =>
   `grep -q '^ *${minor}: cs:Connected .* ds:UpToDate/UpToDate ' /proc/drbd`;
 
 /**
- * Compares every block of the replicas. Equal checksums prove that they are identical. Different checksums may be due to a concurrent
- * write, so in that case DRBD's much slower online verify decides.
+ * Compares every block of the replicas. Equal checksums prove that they are identical. Different checksums
+ * may be due to a concurrent write, so in that case DRBD's much slower online verify decides.
  */
 export async function compareReplicas(
   lab: Reachable,
@@ -40,7 +40,10 @@ export async function compareReplicas(
     : await verify(lab, server, volume, signal);
 }
 
-/** Returns whether all replicas are equal and in sync. To catch a short read, cksum's byte count must match the `size` line. */
+/**
+ * Returns whether all replicas are equal and in sync. To catch a short read, cksum's byte count must match
+ * the `size` line.
+ */
 export function checksumsMatch(printed: readonly string[], minor: number): boolean {
   const sums = printed.map((text) => {
     const state = parseProcDrbd(text, minor);
@@ -51,8 +54,9 @@ export function checksumsMatch(printed: readonly string[], minor: number): boole
 }
 
 /**
- * Runs DRBD's online verify, at a higher rate than a resync uses. It is skipped unless the replicas are connected and up to date: verify
- * would count the blocks of a missing disk as out of sync, and `drbdadm adjust` would reattach or reconnect the replica.
+ * Runs DRBD's online verify, at a higher rate than a resync uses. It is skipped unless the replicas are
+ * connected and up to date: verify would count the blocks of a missing disk as out of sync, and
+ * `drbdadm adjust` would reattach or reconnect the replica.
  */
 async function verify(
   lab: Reachable,
@@ -69,7 +73,8 @@ async function verify(
     `trap 'drbdadm adjust ${resource}' EXIT`,
     ...(lacksVerifyAlg === true ? [`drbdadm net-options --verify-alg=crc32c ${resource} || :`] : []),
     `drbdadm disk-options --resync-rate=1G --c-min-rate=0 ${name}`,
-    // Retried, because DRBD refuses a verify during a state change, e.g. while the cluster manager tries to promote the peer.
+    // Retried, because DRBD refuses a verify during a state change, e.g. while the cluster manager tries to
+    // promote the peer.
     `try=1; until drbdadm verify ${name}; do`,
     `  redundant && [ $try -lt ${verifyTries} ] || exit 1`,
     '  try=$((try + 1)); sleep 2',
@@ -86,7 +91,10 @@ async function verify(
   }
 }
 
-/** Returns the result of an online verify. Returns `notCompared` if the verify did not start, did not finish, or lost a replica. */
+/**
+ * Returns the result of an online verify. Returns `notCompared` if the verify did not start, did not finish,
+ * or lost a replica.
+ */
 export function judgeVerify(
   printed: string,
   minor: number,

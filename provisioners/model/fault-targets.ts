@@ -8,8 +8,8 @@ export function commandOn(node: string, title: string, command: string): Operato
 }
 
 /**
- * Ends the split brain of a further DRBD resource. Its service may have settled on either server, so whichever is secondary
- * discards its changes.
+ * Ends the split brain of a further DRBD resource. Its service may have settled on either server, so
+ * whichever is secondary discards its changes.
  */
 function discardOnSecondary(resource: string, nodes: readonly string[]): OperatorCommand[] {
   const is = (what: string, pattern: string): string => `drbdadm ${what} ${resource} | grep -qE '${pattern}'`;
@@ -55,7 +55,8 @@ export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterMod
       silenceMs,
       waitsForFencing: volume?.waitsForFencing,
       reattach: (node) => commandOn(node, `${node} reattaches its disk`, attachDisks),
-      // DRBD 8.4 User's Guide, "Manual split brain recovery". The survivor is reconnected only if it is StandAlone.
+      // DRBD 8.4 User's Guide, "Manual split brain recovery". The survivor is reconnected only if it is
+      // StandAlone.
       discard: (victim, survivor) => [
         ...otherResources.flatMap((each) => discardOnSecondary(each, [victim, survivor])),
         commandOn(

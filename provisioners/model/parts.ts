@@ -1,7 +1,10 @@
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import type { Part } from './cluster-model.ts';
 
-/** Describes a part of a service, such as its address or mount. A server has the part if the output of `command` matches `pattern`. */
+/**
+ * Describes a part of a service, such as its address or mount. A server has the part if the output of
+ * `command` matches `pattern`.
+ */
 export function partCheckedBy(
   name: string,
   command: string,
@@ -27,7 +30,10 @@ export function addressPart(address: string): Part {
   );
 }
 
-/** Returns a part that is present while `directory` is mounted: from `device` if given, otherwise from any device. */
+/**
+ * Returns a part that is present while `directory` is mounted: from `device` if given, otherwise from any
+ * device.
+ */
 export function mountPart(directory: string, device?: string): Part {
   const isMount = ([source, target]: string[]): boolean =>
     target === directory && source === (device ?? source);
@@ -39,7 +45,10 @@ export function mountPart(directory: string, device?: string): Part {
   );
 }
 
-/** Returns a grep command that matches if a program listens on a TCP port. In /proc/net/tcp, the state LISTEN is `0A`. */
+/**
+ * Returns a grep command that matches if a program listens on a TCP port. In /proc/net/tcp, the state LISTEN
+ * is `0A`.
+ */
 export function listensCommand(port: number, grepFlags = '-s'): string {
   const pattern = `:${port.toString(16).toUpperCase().padStart(4, '0')} 0*:0000 0A `;
   return `grep ${grepFlags} ${shellQuote(pattern)} /proc/net/tcp /proc/net/tcp6`;

@@ -20,8 +20,8 @@ export function completePlan(
 }
 
 /**
- * Adds a step that preallocates the disk images and logs, so that they can be written when the root file system is full. An image stays
- * sparse if allocating it would leave less than 256 MiB free.
+ * Adds a step that preallocates the disk images and logs, so that they can be written when the root file
+ * system is full. An image stays sparse if allocating it would leave less than 256 MiB free.
  */
 export function withReservedSpace(plan: Plan, logFilesToSave: readonly string[]): Plan {
   const logs = logFilesToSave.filter((path) => path.startsWith('/var/log/')).join(' ');

@@ -9,8 +9,8 @@ import { parseEncoded, type FileContents } from './replicas.ts';
 import { activeServers, serverNames, withOnlyClientsOf } from './server-state.ts';
 
 /**
- * Reads back what each client wrote, both from the other clients and directly from every replica. Then compares the replicas
- * block by block. The writers must have stopped.
+ * Reads back what each client wrote, both from the other clients and directly from every replica. Then
+ * compares the replicas block by block. The writers must have stopped.
  * @throws InfrastructureError if a client's command fails
  */
 export async function readBack(
@@ -63,7 +63,8 @@ async function readService(
     const byClients = await readByClients(service.clients, lab, writers, signal);
     const contents = byClients.filter((each) => typeof each !== 'string').flat();
     const readErrors = byClients.filter((each) => typeof each === 'string');
-    // With two active servers, report the replicas as unread: the clients may have read the side that will be discarded.
+    // With two active servers, report the replicas as unread: the clients may have read the side that will be
+    // discarded.
     if (more.length > 0)
       return {
         texts: contents,
@@ -81,7 +82,10 @@ async function readService(
   return await (service.clients.whileReading?.(lab, signal, read) ?? read());
 }
 
-/** Returns, for each client, what it read or why it could not. A read error such as ESTALE does not mean that data was lost. */
+/**
+ * Returns, for each client, what it read or why it could not. A read error such as ESTALE does not mean that
+ * data was lost.
+ */
 async function readByClients(
   { read }: Clients,
   lab: Reachable,
@@ -95,7 +99,8 @@ async function readByClients(
       const others = writers.filter(({ client }) => client !== name || writers.length === 1);
       const machine = lab.machine(name);
       const { stdout, stderr } = await machine.exec(read(others, reader), options);
-      // The read command prints `-` both for a missing file and for an unreadable one. Run `cat` to find out which it is.
+      // The read command prints `-` both for a missing file and for an unreadable one. Run `cat` to find out
+      // which it is.
       const unopened = others
         .filter((_, n) => stdout.split('\n')[n] === '-')
         .map(({ path }) => shellQuote(path));

@@ -24,7 +24,10 @@ export interface Replica {
   snapshotMountOptions?: string;
 }
 
-/** Returns a command that prints each file as one line of base64, which preserves damaged bytes, or `-` if it cannot open the file. */
+/**
+ * Returns a command that prints each file as one line of base64, which preserves damaged bytes, or `-` if it
+ * cannot open the file.
+ */
 export function printEncoded(paths: readonly string[]): string {
   return paths
     .map(shellQuote)
@@ -32,7 +35,10 @@ export function printEncoded(paths: readonly string[]): string {
     .join('; ');
 }
 
-/** Decodes the output of `printEncoded`, one line per writer. `reader` names who read the files, e.g. `replica nfs01`. */
+/**
+ * Decodes the output of `printEncoded`, one line per writer. `reader` names who read the files, e.g.
+ * `replica nfs01`.
+ */
 export function parseEncoded(
   stdout: string,
   reader: string,
@@ -68,9 +74,11 @@ export function replicaFileReader(
 }
 
 /**
- * Returns a function that reads the writers' records from every replica's backing file, bypassing the service's caches.
- * `cutOff` marks a replica that is not UpToDate. Errors in reading one are ignored: its server may be off or resyncing.
- * @param script returns the script that `runOnReplicaCopy` runs, which prints a line of base64 for each writer
+ * Returns a function that reads the writers' records from every replica's backing file, bypassing the
+ * service's caches. `cutOff` marks a replica that is not UpToDate. Errors in reading one are ignored: its
+ * server may be off or resyncing.
+ * @param script returns the script that `runOnReplicaCopy` runs, which prints a line of base64 for each
+ *   writer
  */
 export function replicaReader(
   replica: Replica,
@@ -107,13 +115,16 @@ export function errorOutputOf(error: unknown): string {
   return printed.length === 0 ? command : printed.join(' ');
 }
 
-/** Waits until DRBD has no pending requests, because with protocols A and B, writes may still be on their way to the standby. */
+/**
+ * Waits until DRBD has no pending requests, because with protocols A and B, writes may still be on their way
+ * to the standby.
+ */
 const untilReplicated =
   "for _ in $(seq 100); do grep -A1 ' cs:Connected ' /proc/drbd | grep -q ' pe:[1-9]' || break; sleep 0.1; done";
 
 /**
- * Runs `work` while the active server's file system is frozen, which leaves nothing in its journal. A timer on the server
- * thaws it after a minute, even if this process is killed.
+ * Runs `work` while the active server's file system is frozen, which leaves nothing in its journal. A timer
+ * on the server thaws it after a minute, even if this process is killed.
  */
 export async function withFsfreeze<T>(
   lab: Reachable,
@@ -140,10 +151,10 @@ export async function withFsfreeze<T>(
 const copyOnWriteMib = 64;
 
 /**
- * Runs a script on a snapshot (dm-snapshot) of a server's replica, and returns what it prints. The script starts in the root of the file
- * system, if there is one, and finds the device in `$snapshot`. The journal is replayed on the snapshot, as it would be in a takeover; the
- * replica is not modified. The active server's file system must be frozen. Temporary files are in memory, because the root file system may
- * be full.
+ * Runs a script on a snapshot (dm-snapshot) of a server's replica, and returns what it prints. The script
+ * starts in the root of the file system, if there is one, and finds the device in `$snapshot`. The journal is
+ * replayed on the snapshot, as it would be in a takeover; the replica is not modified. The active server's
+ * file system must be frozen. Temporary files are in memory, because the root file system may be full.
  */
 export async function runOnReplicaCopy(
   lab: Reachable,

@@ -29,7 +29,10 @@ export function othersThan(server: string, servers: readonly string[]): string[]
   return servers.filter((each) => each !== server);
 }
 
-/** Runs the given commands and `cat /proc/drbd` on each server, as one script. If that fails, the server's answer has `error`. */
+/**
+ * Runs the given commands and `cat /proc/drbd` on each server, as one script. If that fails, the server's
+ * answer has `error`.
+ */
 export async function queryServers(
   lab: Reachable,
   servers: readonly string[],
@@ -60,7 +63,10 @@ function sectionOf(text: string, name: string): string {
   return section?.slice(header.length).trim() ?? '';
 }
 
-/** A server is `active` with all parts, and `idle` with only those allowed on a standby. An idle server may be Primary, as DRBD can allow two primaries. */
+/**
+ * A server is `active` with all parts, and `idle` with only those allowed on a standby. An idle server may be
+ * Primary, as DRBD can allow two primaries.
+ */
 function serviceStateOf(
   { parts, minors }: ServiceModel,
   output: Output,
@@ -88,7 +94,10 @@ export async function activeServers(lab: Reachable, service: ServiceModel): Prom
   return activeAmong(await queryServers(lab, serverNames(lab, service), () => service.parts), service);
 }
 
-/** Returns the state of a server's replicas. `stuck` means StandAlone, which lasts until an operator resolves the split brain. */
+/**
+ * Returns the state of a server's replicas. `stuck` means StandAlone, which lasts until an operator resolves
+ * the split brain.
+ */
 function replicasOn(
   lab: Reachable,
   volumes: readonly Volume[],
@@ -126,7 +135,9 @@ export async function redundant(lab: Reachable, model: ClusterModel): ReturnType
   };
 }
 
-/** Checks that every server is a member of the cluster. With a shared disk, each server can then take over. */
+/**
+ * Checks that every server is a member of the cluster. With a shared disk, each server can then take over.
+ */
 async function allMembers(lab: Reachable, manager: Manager): ReturnType<Stack['redundant']> {
   const servers = serverNames(lab);
   const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));
@@ -136,7 +147,10 @@ async function allMembers(lab: Reachable, manager: Manager): ReturnType<Stack['r
   return { ok: problems.length === 0, found: problems.join('; ') || 'all servers are online' };
 }
 
-/** Checks every condition of a healthy cluster. A node that does not answer fails its conditions; nothing is thrown. */
+/**
+ * Checks every condition of a healthy cluster. A node that does not answer fails its conditions; nothing is
+ * thrown.
+ */
 export async function healthOf(
   { manager, volumes, services, health }: ClusterModel,
   lab: Reachable,
@@ -188,8 +202,8 @@ export async function healthOf(
 }
 
 /**
- * Finds file systems that may refuse writes, for checks that make no test writes. After errors=remount-ro, current kernels still list
- * ext4 as rw, so its error count is read too.
+ * Finds file systems that may refuse writes, for checks that make no test writes. After errors=remount-ro,
+ * current kernels still list ext4 as rw, so its error count is read too.
  */
 function fileSystemProblems(services: readonly ServiceModel[], server: string): Reading<Health> {
   return {
@@ -209,7 +223,9 @@ function fileSystemProblems(services: readonly ServiceModel[], server: string): 
   };
 }
 
-/** Checks the role of a server: one server must be active, and the others must hold no part of the service. */
+/**
+ * Checks the role of a server: one server must be active, and the others must hold no part of the service.
+ */
 function roleConditions(
   service: ServiceModel,
   { server, output }: Extract<Answer, { output: unknown }>,

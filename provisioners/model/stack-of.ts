@@ -28,7 +28,10 @@ export interface StackDescription extends Pick<
   cluster: (settings: Settings) => ClusterModel;
 }
 
-/** Builds a stack from a description. Its health, state, phases, budgets, read-back and fault targets are derived from `cluster`. */
+/**
+ * Builds a stack from a description. Its health, state, phases, budgets, read-back and fault targets are
+ * derived from `cluster`.
+ */
 export function stackOf({ topology, platform, plan, cluster, ...described }: StackDescription): Stack {
   const defaultModel = cluster(
     Object.fromEntries(described.settings.map(({ name, defaults }) => [name, defaults.current])),
@@ -104,7 +107,10 @@ function measuredServices(model: ClusterModel): MeasuredService[] {
   }));
 }
 
-/** Follows DRBD, the kernel and the manager on each server, and whatever the services and their clients report. */
+/**
+ * Follows DRBD, the kernel and the manager on each server, and whatever the services and their clients
+ * report.
+ */
 function monitorsOf(
   { manager, volumes, sharedDisk, services, monitors = [] }: ClusterModel,
   lab: Reachable,

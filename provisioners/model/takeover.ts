@@ -5,7 +5,10 @@ import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
 import { budgetOf, sum, termsOf } from './budget.ts';
 import type { ClusterModel } from './cluster-model.ts';
 
-/** Returns the phases of a takeover in order: first the cluster manager's, then the service's, then the clients'. */
+/**
+ * Returns the phases of a takeover in order: first the cluster manager's, then the service's, then the
+ * clients'.
+ */
 export function takeoverPhases(
   { manager, services: [service] }: ClusterModel,
   takeover: Takeover,
@@ -14,15 +17,19 @@ export function takeoverPhases(
   return [...manager.phases(takeover), ...service.starts(to), ...service.clients.phases(to)];
 }
 
-/** Returns the longest stall that passes for a takeover: the allowed downtime, plus the time that clients need to resume. */
+/**
+ * Returns the longest stall that passes for a takeover: the allowed downtime, plus the time that clients need
+ * to resume.
+ */
 export function takeoverBudget(
   { manager, services }: ClusterModel,
   takeover: Takeover,
   service = services[0],
 ): Budget {
   const serviceTerms = service.terms?.(takeover) ?? [];
-  // A budget is a sum of time allowances, called terms. The cluster manager adds one general allowance for starting resources.
-  // It applies only to the startup phases for which the service has no allowance of its own.
+  // A budget is a sum of time allowances, called terms. The cluster manager adds one general allowance for
+  // starting resources. It applies only to the startup phases for which the service has no allowance of its
+  // own.
   const remainingPhases = service
     .starts(takeover.to)
     .map(({ name }) => name)
@@ -31,7 +38,10 @@ export function takeoverBudget(
   return budgetOf([...downtimeTerms, ...service.clients.terms(sum(downtimeTerms), takeover)]);
 }
 
-/** Returns the timers of a takeover in the order of their phases, and the extra time that clients need to resume. */
+/**
+ * Returns the timers of a takeover in the order of their phases, and the extra time that clients need to
+ * resume.
+ */
 export function takeoverTiming(
   { manager, services: [{ clients }] }: ClusterModel,
   takeover: Takeover,
@@ -49,7 +59,10 @@ export function takeoverTiming(
 /** The time limit for booting an emulated machine. */
 const bootSeconds = 240;
 
-/** Returns how long lab waits for a takeover, for redundancy and for a failback. These are timeouts, not stall budgets. */
+/**
+ * Returns how long lab waits for a takeover, for redundancy and for a failback. These are timeouts, not stall
+ * budgets.
+ */
 export function timeLimits(model: ClusterModel): Timeouts {
   const { manager, volumes, services } = model;
   const seconds = (cause: Takeover['cause']): number =>
@@ -63,8 +76,9 @@ export function timeLimits(model: ClusterModel): Timeouts {
 }
 
 /**
- * Returns the timers that must expire before lab concludes that the cluster manager will take no further action.
- * `quietMs` is how long nothing must happen. It is at least the time that DRBD needs to drop a silent peer and try to reconnect (connect-int, 10 s).
+ * Returns the timers that must expire before lab concludes that the cluster manager will take no further
+ * action. `quietMs` is how long nothing must happen. It is at least the time that DRBD needs to drop a silent
+ * peer and try to reconnect (connect-int, 10 s).
  */
 export function waitsOf({ manager: { waits }, volumes }: ClusterModel): Waits {
   const drbdMs = volumes.map(({ silenceMs = drbdSilenceMs }) => silenceMs + 10_000);

@@ -69,7 +69,10 @@ export function fenceCommands(servers: readonly string[]): string[] {
   ]);
 }
 
-/** Returns the commands of the article's last section, which runs the NFS server on both nodes; none if the setting `nfsserver` is `agent`. */
+/**
+ * Returns the commands of the article's last section, which runs the NFS server on both nodes; none if the
+ * setting `nfsserver` is `agent`.
+ */
 export function cloneNfsCommands(settings: Settings): string[] {
   const mode = textSetting(settings, 'nfsserver');
   if (mode === 'agent') return [];

@@ -204,7 +204,10 @@ function cloned(settings: Settings): PlanSection {
   };
 }
 
-/** Returns DRBD's `disk` and `handlers` sections if the settings ask for a resync rate or fencing. The article has neither. */
+/**
+ * Returns DRBD's `disk` and `handlers` sections if the settings ask for a resync rate or fencing. The article
+ * has neither.
+ */
 function diskAndHandlers(rateMib: number, fencing: DrbdFencing): string {
   const rate = rateMib === 0 ? '' : `resync-rate ${rateMib}M; c-plan-ahead 0; `;
   if (fencing === 'dont-care') return rate === '' ? '' : `    disk { ${rate}}\n`;

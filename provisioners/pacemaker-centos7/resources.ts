@@ -37,7 +37,8 @@ export function cibOf(settings: Settings): string {
 
 /** Names of the members of group-nfs in the order in which they start. */
 export function groupOrder(settings: Settings): string[] {
-  // The setting `nfsserver` decides which NFS resources move with the group. Those that do not move run on both servers, as clones.
+  // The setting `nfsserver` decides which NFS resources move with the group. Those that do not move run on
+  // both servers, as clones.
   const byMode = { agent: ['nfsserver', 'exportfs'], cloned: [], 'cloned-subdir': ['exportfs'] };
   const nfs = byMode[textSetting(settings, 'nfsserver') as keyof typeof byMode];
   const members =

@@ -191,8 +191,8 @@ export const settings: readonly Setting[] = [
 ];
 
 /**
- * What recommended=on sets. It prevents split brain, stale data, client errors and lost locks. It also removes the monitor
- * delays, during which Pacemaker does not react to failures.
+ * What recommended=on sets. It prevents split brain, stale data, client errors and lost locks. It also
+ * removes the monitor delays, during which Pacemaker does not react to failures.
  */
 export const recommended: Settings = {
   fencing: 'host',

@@ -15,7 +15,9 @@ export const layout = {
   exported: '/data/export',
   /** Where nfsdcld lists the clients that may reclaim locks after a takeover. */
   clientsDirectory: '/data/nfs/nfsdcld',
-  /** Lists the TCP connections that the new active server resets, so that clients notice a takeover at once. */
+  /**
+   * Lists the TCP connections that the new active server resets, so that clients notice a takeover at once.
+   */
   connectionsDirectory: '/data/nfs/connections',
   corosyncLog: '/var/log/corosync/corosync.log',
 } as const;

@@ -24,7 +24,8 @@ export function cibOf(settings: Settings): string {
     initialLocationScore: 'INFINITY',
     properties: {
       'priority-fencing-delay': `${numberSetting(settings, 'fencing.delay')}s`,
-      // 0 % switches throttling off. Emulated machines always exceed the default of 80 %, which would slow Pacemaker down.
+      // 0 % switches throttling off. Emulated machines always exceed the default of 80 %, which would slow
+      // Pacemaker down.
       'load-threshold': '0%',
     },
     defaults: { 'resource-stickiness': '100', 'migration-threshold': '3', 'failure-timeout': '600s' },
@@ -51,8 +52,9 @@ const drbdMaster = clone('drbd-master', drbd, {
 });
 
 /**
- * The members start in this order. The NFS port is blocked until the export exists, because clients would otherwise get errors. When the
- * port opens, the TCP connections of the clients are reset, so that they do not wait for a retransmission.
+ * The members start in this order. The NFS port is blocked until the export exists, because clients would
+ * otherwise get errors. When the port opens, the TCP connections of the clients are reset, so that they do
+ * not wait for a retransmission.
  */
 const service = group('group-nfs', [
   member('block', portblockAgent, portblockParams(layout).block),
@@ -72,9 +74,13 @@ const service = group('group-nfs', [
   member('unblock', portblockAgent, portblockParams(layout).unblock),
 ]);
 
-/** Counts the clients that a server reaches; the service moves to the server that reaches more of them. In production, ping routers. */
+/**
+ * Counts the clients that a server reaches; the service moves to the server that reaches more of them. In
+ * production, ping routers.
+ */
 const ping = primitive('ping', 'ocf:pacemaker:ping', {
-  // A client failure causes no takeover: both servers notice it within one interval, which is shorter than dampen.
+  // A client failure causes no takeover: both servers notice it within one interval, which is shorter than
+  // dampen.
   params: { host_list: clients.join(' '), multiplier: '10000', attempts: '2', timeout: '1', dampen: '10s' },
   operations: actions(5),
 });

@@ -31,7 +31,8 @@ export const settings: readonly Setting[] = [
     defaults: allEditions('resource-and-stonith'),
     schema: oneOf(...fencingPolicies),
   },
-  ...drbdSettings({ articleDiskMib: 64, resyncMib: 10 }), // This stack has no article, so `articleDiskMib` is never used.
+  // This stack has no article, so `articleDiskMib` is never used.
+  ...drbdSettings({ articleDiskMib: 64, resyncMib: 10 }),
   mountOptionsSetting(
     'Options with which the clients mount the export (nfs(5)), without the version.',
     'hard',

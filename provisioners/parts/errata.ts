@@ -7,7 +7,10 @@ const text = z
   .string({ error: ({ input }) => (input === undefined ? 'missing' : 'must be text') })
   .trim()
   .min(1, 'must not be empty');
-/** An erratum has what the article `says`, what would be `right` and `why`, and lab's `handling` of the mistake. */
+/**
+ * An erratum has what the article `says`, what would be `right` and `why`, and lab's `handling` of the
+ * mistake.
+ */
 const shape = { says: text, right: text, why: text, handling: text };
 const Errata = z.record(z.string(), z.array(z.strictObject(shape)).min(1));
 

@@ -14,15 +14,19 @@ const stalls: BuiltInFailure = { checks: [longStall] };
 const stallsByChance: BuiltInFailure = { checks: [longStall], byChance: true };
 const turnsReadOnly: BuiltInFailure = { checks: [failedWrites], errors: ['EIO', 'EROFS'] };
 
-/** The soft mount of pacemaker-centos7 returns EIO, its address starts before its export (EACCES), and it lacks `nfs_ip`. */
+/**
+ * The soft mount of pacemaker-centos7 returns EIO, its address starts before its export (EACCES), and it
+ * lacks `nfs_ip`.
+ */
 const centosErrors = ['EACCES', 'EIO'];
 const centosTakeover: BuiltInFailure = { checks: [failedWrites, lostLocks], errors: centosErrors };
 
 /**
- * The known failures of the built-in stacks with their default settings, by stack and scenario. They do not make a night red.
+ * The known failures of the built-in stacks with their default settings, by stack and scenario. They do not
+ * make a night red.
  *
- * List only harm that a stored record or docs/results.md shows. test/unit/provisioners/known-failures.test.ts compares the list with
- * both, and names the failing cells whose harm neither shows.
+ * List only harm that a stored record or docs/results.md shows. test/unit/provisioners/known-failures.test.ts
+ * compares the list with both, and names the failing cells whose harm neither shows.
  */
 export const knownFailures: Readonly<Record<string, Readonly<Record<string, BuiltInFailure>>>> = {
   'pacemaker-nfs': {

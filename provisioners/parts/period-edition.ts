@@ -18,7 +18,10 @@ export interface Article extends NonNullable<Stack['article']> {
   preferred?: string;
 }
 
-/** Adds the `period` edition (the cluster as its how-to article describes it) and the article's errata to a stack. */
+/**
+ * Adds the `period` edition (the cluster as its how-to article describes it) and the article's errata to a
+ * stack.
+ */
 export function withPeriodEdition(
   stack: Stack,
   { platform, topology, service, preferred, ...article }: Article,

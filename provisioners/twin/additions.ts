@@ -76,7 +76,8 @@ function unsetOptionsOf(configuration: Configuration): Setting[] {
     ...(vrrp === undefined ? [] : unset('', words('nopreempt preempt_delay advert_int'), vrrp.options)),
   ]);
   for (const { setting } of tunablesOf(configuration)) names.delete(setting.name);
-  // The default '' means not set. Only advert_int gets a real default, because reports read its value from the settings.
+  // The default '' means not set. Only advert_int gets a real default, because reports read its value from
+  // the settings.
   return [...names].map((name) => ({
     ...withDefault(
       { name, description: 'Your files do not set it.', schema: schemaOf(name) },
@@ -93,7 +94,10 @@ export function addedOptions(configuration: Configuration, settings: Settings): 
   );
 }
 
-/** Rejects commas, which separate the values of a sweep. Settings that end in `options` are exempt, e.g. `rw,sync`. */
+/**
+ * Rejects commas, which separate the values of a sweep. Settings that end in `options` are exempt, e.g.
+ * `rw,sync`.
+ */
 const singleValue = plainValueSchema.refine((value) => !String(value).includes(','), 'expected one value');
 const schemaOf = (name: string): Setting['schema'] =>
   name.endsWith('options') ? plainValueSchema : singleValue;

@@ -9,7 +9,10 @@ import { setAgent } from '../parts/pacemaker/pacemaker-cib.ts';
 import type { Input } from './input.ts';
 import { setPairs } from './pacemaker/pairs.ts';
 
-/** Adds the service address and the export from lab.yaml to a cluster with storage, if the user's files define none. */
+/**
+ * Adds the service address and the export from lab.yaml to a cluster with storage, if the user's files define
+ * none.
+ */
 export function withAddressAndExport(
   cluster: OwnCluster,
   options: TwinOptions,
@@ -43,7 +46,8 @@ export function withAddressAndExport(
       copy.sources.push(source);
       copy.exports = readExports(source).map((each) => ({ ...each, at: data.at }));
     }
-    // `movingWith` caches its results for each configuration object. Return a new object, so that later calls see the added address.
+    // `movingWith` caches its results for each configuration object. Return a new object, so that later calls
+    // see the added address.
     return { ...copy };
   };
   if (options.address === undefined && options.export === undefined) return cluster;

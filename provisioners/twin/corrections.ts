@@ -31,7 +31,10 @@ interface Correction {
   release?: 12 | 13;
   caveat: string;
   steps: (nodes: readonly string[]) => PlanStep[];
-  /** The file that sed edits, and a text that it contains only afterwards. sed succeeds even if it changes nothing. */
+  /**
+   * The file that sed edits, and a text that it contains only afterwards. sed succeeds even if it changes
+   * nothing.
+   */
   result?: { path: string; text: string };
 }
 

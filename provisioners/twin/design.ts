@@ -42,7 +42,10 @@ export interface Design extends Layout {
   testedServices: [TestedService, ...TestedService[]];
 }
 
-/** Derives a twin from the user's files. @throws NoTwinError if they lack something, or use an unsupported feature */
+/**
+ * Derives a twin from the user's files.
+ * @throws NoTwinError if they lack something, or use an unsupported feature
+ */
 export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Input['addCaveat']): Design {
   // Refuse files with an unfilled template value, or with an error that keeps the cluster from starting.
   const obstacle = audit(given).find((each) => each.id === 'placeholder' || keepsFromStarting(each));
@@ -92,7 +95,10 @@ export interface TestedService {
   clientSetup: ClientSetup;
 }
 
-/** Returns each tested service with the setup of its clients. The first service has two clients, and each additional service has one. */
+/**
+ * Returns each tested service with the setup of its clients. The first service has two clients, and each
+ * additional service has one.
+ */
 function usedServices(layout: Layout): [TestedService, ...TestedService[]] {
   const clients = clientsOf(layout);
   const first = { layout, clientSetup: clientSetupOf(layout, clients.slice(0, 2)) };

@@ -10,7 +10,10 @@ import { isWithin } from './ipv4.ts';
 import type { Network } from './networks.ts';
 import type { Servers } from './servers.ts';
 
-/** A machine that is neither server nor client. It has the same network cards as a server, so that both can be cloned from the same booted machine. */
+/**
+ * A machine that is neither server nor client. It has the same network cards as a server, so that both can be
+ * cloned from the same booted machine.
+ */
 export interface Helper {
   job: 'quorum' | 'storage';
   name: string;
@@ -18,7 +21,10 @@ export interface Helper {
   addresses: string[];
   /** The network over which the servers reach the helper. */
   network: string;
-  /** Set if the user's files give the helper an address behind a router. The servers reach that address through the first network. */
+  /**
+   * Set if the user's files give the helper an address behind a router. The servers reach that address
+   * through the first network.
+   */
   routed?: string;
 }
 
@@ -33,8 +39,8 @@ export function hasSharedData(configuration: Configuration): boolean {
 }
 
 /**
- * Returns whether none of the cluster's resources needs a disk. Returns false if keepalived.conf names a script (other than a
- * health check) that the user did not provide, because that script might mount a disk.
+ * Returns whether none of the cluster's resources needs a disk. Returns false if keepalived.conf names a
+ * script (other than a health check) that the user did not provide, because that script might mount a disk.
  */
 export function keepsNoData(configuration: Configuration): boolean {
   const { drbd, keepalived } = configuration;

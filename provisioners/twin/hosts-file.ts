@@ -9,7 +9,10 @@ export interface HostEntry {
   at: Place;
 }
 
-/** Returns the lines of /etc/hosts. Like the resolver of glibc, it skips lines that do not begin with an address. */
+/**
+ * Returns the lines of /etc/hosts. Like the resolver of glibc, it skips lines that do not begin with an
+ * address.
+ */
 export function hostEntriesOf(configuration: Configuration): HostEntry[] {
   const lines = sourcesOf(configuration, 'hosts').flatMap((source) => statementsOf(source));
   return lines.flatMap(({ text, at }) => {
@@ -22,7 +25,9 @@ export function hasName({ names }: Pick<HostEntry, 'names'>, name: string): bool
   return names.some((each) => each.toLowerCase() === name.toLowerCase());
 }
 
-/** Returns the address that /etc/hosts has for a name, or else the name. Addresses on loopback do not count. */
+/**
+ * Returns the address that /etc/hosts has for a name, or else the name. Addresses on loopback do not count.
+ */
 export function resolved({ configuration }: { configuration: Configuration }, name: string): string {
   const reachable = hostEntriesOf(configuration).filter(
     ({ address }) => isIPv4(address) && !address.startsWith('127.'),

@@ -30,7 +30,10 @@ export class NoTwinError extends UsageError {
   }
 }
 
-/** Returns a name or path from the user's files, or throws if it is missing or would need quoting in a shell or a configuration file. */
+/**
+ * Returns a name or path from the user's files, or throws if it is missing or would need quoting in a shell
+ * or a configuration file.
+ */
 export function plainWord(value: string | undefined, what: string, at: Place): string {
   if (value !== undefined && /^[\w/][\w./:@+-]*$/.test(value)) return value;
   throw new NoTwinError(

@@ -16,7 +16,10 @@ export function prefixOfMask(mask: string | undefined): number | undefined {
   return Number.isInteger(prefix) && prefix >= 0 && prefix <= 32 ? prefix : undefined;
 }
 
-/** Returns a free address of a network, and adds it to `taken`. The first ten addresses are tried last, because gateways often use them. */
+/**
+ * Returns a free address of a network, and adds it to `taken`. The first ten addresses are tried last,
+ * because gateways often use them.
+ */
 export function takeAddress(address: string, prefix: number, taken: Set<string>): string | undefined {
   const searchPrefix = Math.max(prefix, 24);
   const hosts = 2 ** (32 - searchPrefix) - 2;

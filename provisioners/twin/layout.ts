@@ -17,7 +17,10 @@ export interface TwinService {
   serviceType: ServiceType;
 }
 
-/** A twin's servers, networks, disks and services. `address` and `group` belong to the main service, unless `layoutFor` chose another. */
+/**
+ * A twin's servers, networks, disks and services. `address` and `group` belong to the main service, unless
+ * `layoutFor` chose another.
+ */
 export interface Layout extends Input, TwinService {
   servers: Servers;
   /** The names of the servers in the lab. */

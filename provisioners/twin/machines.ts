@@ -108,7 +108,8 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
       ...(source === undefined ? [] : services.map((each) => `ip route add ${each} dev eth1 src ${source}`)),
     ]),
     ...hostsOf(layout).map(({ name, addresses, routed }, s) => [
-      // hostname(1) refuses an underscore. /etc/hostname is written only once, because the disk may be full at a later boot.
+      // hostname(1) refuses an underscore. /etc/hostname is written only once, because the disk may be full
+      // at a later boot.
       `echo ${servers[s]?.host ?? name} >/proc/sys/kernel/hostname`,
       '[ "$(uname -n)" = "$(cat /etc/hostname)" ] || uname -n >/etc/hostname',
       ...renameCardCommands(networks.all.map(({ nic }) => nic)),

@@ -38,7 +38,10 @@ export function modelOf(design: Design, settings: Settings): ClusterModel {
   };
 }
 
-/** Returns the model of the manager, with the server names in its events translated to the names that the lab uses. */
+/**
+ * Returns the model of the manager, with the server names in its events translated to the names that the lab
+ * uses.
+ */
 function managerOf({ manager, servers, topology }: Design, settings: Settings): Manager {
   const model = manager.model(settings);
   return {
@@ -140,7 +143,10 @@ const phaseOfKind: Partial<Record<ResourceKind, PhaseName>> = {
   postgresql: 'database',
 };
 
-/** Returns the startup phases. Each ends once its last resource has started. Unmapped resources count towards the next phase. */
+/**
+ * Returns the startup phases. Each ends once its last resource has started. Unmapped resources count towards
+ * the next phase.
+ */
 function startsOf(
   { group, address, serviceType }: Layout,
   manager: ManagerDesign,
@@ -165,7 +171,10 @@ function startsOf(
   });
 }
 
-/** Returns a function that reads the writers' data from the replicas or the shared disk, resolving the user's mounts and LVs. */
+/**
+ * Returns a function that reads the writers' data from the replicas or the shared disk, resolving the user's
+ * mounts and LVs.
+ */
 function storedRecords(layout: Layout, records: Records): ReplicaReader {
   const { storage } = layout;
   return async (lab, active, writers, signal) => {
@@ -180,7 +189,8 @@ function storedRecords(layout: Layout, records: Records): ReplicaReader {
         ? { servers: [storageHelper(layout) ?? ''] }
         : { minor: device.minor, servers: storage.dataServers.map(({ node }) => node) }),
       dataImage: imageOf(backingDisk(device.minor)),
-      // A logical volume has a single segment, so its table is "0 <length> linear <device> <offset>", in sectors.
+      // A logical volume has a single segment, so its table is "0 <length> linear <device> <offset>", in
+      // sectors.
       dataOffsetMib: Number(table?.split(' ')[4] ?? 0) / 2048,
       ...(mount && {
         mountPoint: mount.directory,
@@ -188,7 +198,8 @@ function storedRecords(layout: Layout, records: Records): ReplicaReader {
         snapshotMountOptions: mount.type === 'xfs' ? '-t xfs -o nouuid' : `-t ${mount.type}`,
       }),
     };
-    // The script's working directory is the mounted snapshot. For a raw device, it reads the snapshot's block device, `$snapshot`.
+    // The script's working directory is the mounted snapshot. For a raw device, it reads the snapshot's block
+    // device, `$snapshot`.
     const pathInSnapshot =
       mount === undefined ? '$snapshot' : `"$PWD"/${shellQuote(posix.relative(mount.directory, path))}`;
     const read = replicaReader(replica, () => records.fromReplica(pathInSnapshot, writers));

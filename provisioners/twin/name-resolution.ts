@@ -11,10 +11,14 @@ import type { Client } from './client.ts';
 
 type Entry = Pick<HostEntry, 'address' | 'names'>;
 
-/** The network of hosts that only need a name. It is reserved for tests (RFC 2544), and no machine is in it. */
+/**
+ * The network of hosts that only need a name. It is reserved for tests (RFC 2544), and no machine is in it.
+ */
 const absentHosts = { address: '198.19.0.0', prefix: 16 };
 
-/** Writes /etc/hosts on every machine. Each server gets its own file; the others get that of the first server. */
+/**
+ * Writes /etc/hosts on every machine. Each server gets its own file; the others get that of the first server.
+ */
 export function hostsSteps(layout: Layout, clients: readonly Client[]): PlanStep[] {
   const others = [...clients, ...layout.networks.helpers];
   const machines = [
@@ -73,7 +77,9 @@ function withoutConflicts(layout: Layout, entry: HostEntry, needed: readonly Ent
   return { address: entry.address, names };
 }
 
-/** Returns all addresses of the server that has this address; for any other machine, only the address itself. */
+/**
+ * Returns all addresses of the server that has this address; for any other machine, only the address itself.
+ */
 function addressesBeside({ servers, networks }: Layout, address: string): string[] {
   const byServer = servers.map((_, s) =>
     networks.all.flatMap(({ addresses, aliases }) => [addresses[s] ?? '', ...(aliases[s] ?? [])]),
@@ -81,7 +87,10 @@ function addressesBeside({ servers, networks }: Layout, address: string): string
   return byServer.find((addresses) => addresses.includes(address)) ?? [address];
 }
 
-/** Makes up an address for each host in the exports that only DNS knows. exportfs fails if it cannot resolve a name. */
+/**
+ * Makes up an address for each host in the exports that only DNS knows. exportfs fails if it cannot resolve a
+ * name.
+ */
 function unknownNfsClients(
   { addCaveat }: Layout,
   configuration: Configuration,

@@ -21,7 +21,10 @@ export function releaseCardsStep(nodes: readonly string[]): PlanStep {
   ]);
 }
 
-/** Returns commands that rename the cards. This takes two steps, because a new name may be the old name of another card. */
+/**
+ * Returns commands that rename the cards. This takes two steps, because a new name may be the old name of
+ * another card.
+ */
 export function renameCardCommands(nics: readonly string[]): string[] {
   return [
     `for n in $(seq 0 ${nics.length}); do`,
@@ -33,7 +36,8 @@ export function renameCardCommands(nics: readonly string[]): string[] {
     `read -r own <${addressFile}`,
     'ip address add "$own/32" dev lab0; ip link set lab0 up',
     'ip route add default dev lab0 table 99; ip rule add from "$own" table 99',
-    // Vagrant finds a libvirt machine by its DHCP lease. dhclient keeps renewing the lease, but does not configure the card.
+    // Vagrant finds a libvirt machine by its DHCP lease. dhclient keeps renewing the lease, but does not
+    // configure the card.
     `[ ! -e ${leaseFile} ] || dhclient -nw -sf /bin/true lab0`,
   ];
 }

@@ -9,7 +9,10 @@ import { commonPrefix, prefixOfMask } from './ipv4.ts';
 import { reservedCardName } from './network-cards.ts';
 import type { Servers } from './servers.ts';
 
-/** What one line of the user's files reveals about a network. No file describes the networks, so they are derived from these hints. */
+/**
+ * What one line of the user's files reveals about a network. No file describes the networks, so they are
+ * derived from these hints.
+ */
 export interface Hint {
   use: 'service' | 'replication' | 'heartbeat' | 'storage' | 'other';
   nic?: string | undefined;
@@ -23,7 +26,10 @@ export interface Hint {
   at: Place;
 }
 
-/** Collects the hints from all the user's files. `service` is the resource with the address that the clients use. */
+/**
+ * Collects the hints from all the user's files. `service` is the resource with the address that the clients
+ * use.
+ */
 export function networkHints(input: Input, servers: Servers, service: Resource): Hint[] {
   const { configuration } = input;
   const hints: Hint[] = [
@@ -77,7 +83,9 @@ export function networkHints(input: Input, servers: Servers, service: Resource):
   return [...hints, ...hostsFileHints(input, servers, hints)];
 }
 
-/** Returns the servers' addresses from /etc/hosts, if they are in a known network and no other file has them. */
+/**
+ * Returns the servers' addresses from /etc/hosts, if they are in a known network and no other file has them.
+ */
 function hostsFileHints(input: Input, servers: Servers, hints: readonly Hint[]): Hint[] {
   const ofServers = servers.map(({ host }) => resolved(input, host));
   if (!ofServers.every((address) => isIPv4(address))) return [];
@@ -142,7 +150,10 @@ function keepalivedHints({ configuration }: Input, servers: Servers): Hint[] {
   });
 }
 
-/** Returns the index (0 or 1) of the server that this keepalived.conf belongs to, judging by its unicast addresses. */
+/**
+ * Returns the index (0 or 1) of the server that this keepalived.conf belongs to, judging by its unicast
+ * addresses.
+ */
 export function vrrpOwner({ keepalived, drbd }: Configuration): number {
   const options = keepalived?.instances[0]?.options;
   const [first, second] = drbd?.resources[0]?.hosts.map(({ address }) => address) ?? [];

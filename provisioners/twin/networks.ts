@@ -152,7 +152,10 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
   };
 }
 
-/** Returns the addresses in /etc/hosts, which the twin must not hand out. A client may get that of its namesake. */
+/**
+ * Returns the addresses in /etc/hosts, which the twin must not hand out. A client may get that of its
+ * namesake.
+ */
 function addressesOfOtherHosts({ configuration }: Input): string[] {
   return hostEntriesOf(configuration)
     .filter(({ names }) => !names.some((name) => /^sv0\d$/.test(name)))
@@ -177,7 +180,10 @@ function pingTargets({ configuration }: Input): Option[] {
   );
 }
 
-/** Groups hints that share a card or a subnet. Each group becomes a network, and the clients' network comes first. */
+/**
+ * Groups hints that share a card or a subnet. Each group becomes a network, and the clients' network comes
+ * first.
+ */
 function groupByNetwork(
   hints: readonly Hint[],
   addressesIn: (hints: readonly Hint[]) => string[],
@@ -198,8 +204,9 @@ function groupByNetwork(
   const known = groups
     .filter((group) => addressesIn(group).length > 0)
     .sort((a, b) => Number(has(b, 'service')) - Number(has(a, 'service')));
-  // A heartbeat link without addresses (e.g. `bcast eth1`) is merged into a network that carries no heartbeats yet. If its card
-  // is unknown or ends in 0, pick the first such network, which is usually the clients'. Otherwise pick the last.
+  // A heartbeat link without addresses (e.g. `bcast eth1`) is merged into a network that carries no
+  // heartbeats yet. If its card is unknown or ends in 0, pick the first such network, which is usually the
+  // clients'. Otherwise pick the last.
   for (const withoutAddresses of groups.filter((group) => addressesIn(group).length === 0)) {
     const free = known.filter(
       (group) => !has(group, 'heartbeat') && !(namesNic(group) && namesNic(withoutAddresses)),

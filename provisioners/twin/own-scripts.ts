@@ -11,7 +11,9 @@ import type { Input } from './input.ts';
 import type { Layout } from './layout.ts';
 import { isSelfContained, serviceUnits } from './real-agents.ts';
 
-/** Returns the unit of the daemon that stands in for the user's application. It stores the clients' records. */
+/**
+ * Returns the unit of the daemon that stands in for the user's application. It stores the clients' records.
+ */
 export function testDaemonUnit(serviceNumber: number): string {
   return `lab-records${serviceNumber}`;
 }
@@ -31,7 +33,10 @@ export function runsUnchanged(input: Input, resource: Resource): boolean {
   return isProvided(input, resource) || isSelfContained(resource);
 }
 
-/** Returns whether this is an uncloned resource that the twin replaces with a dummy. One of these may later be chosen to run lab's test daemon. */
+/**
+ * Returns whether this is an uncloned resource that the twin replaces with a dummy. One of these may later be
+ * chosen to run lab's test daemon.
+ */
 export function becomesDummy(input: Input, resource: Resource): boolean {
   return kindOf(resource) === 'other' && !runsUnchanged(input, resource) && isInNoClone(resource);
 }
@@ -47,12 +52,18 @@ export function reportIfReplaced(layout: Layout, resource: Resource): boolean {
   return true;
 }
 
-/** Returns true if a file is the resource's script or unit. Such files have the kind 'verbatim', because lab does not parse them. */
+/**
+ * Returns true if a file is the resource's script or unit. Such files have the kind 'verbatim', because lab
+ * does not parse them.
+ */
 function isScriptOf({ type }: Resource, source: Source): boolean {
   return source.kind === 'verbatim' && [type, `${type}.service`].includes(basename(source.file));
 }
 
-/** Returns whether the user provides the resource's script, agent or unit, and also the program that it starts. */
+/**
+ * Returns whether the user provides the resource's script, agent or unit, and also the program that it
+ * starts.
+ */
 function isProvided(input: Input, resource: Resource): boolean {
   const script = input.configuration.sources.find((each) => isScriptOf(resource, each));
   return (
@@ -84,7 +95,8 @@ function missingProgramOf(
   // Assume that nothing is missing if the user adds packages, because they may contain any program.
   if ((options.debs ?? options.apt) !== undefined) return undefined;
   const patterns = [unitProgramPattern, daemonPattern, userProgramPattern];
-  // Skip commands that begin with "-", because systemd ignores their failure. Never skip ExecStart, which is the service itself.
+  // Skip commands that begin with "-", because systemd ignores their failure. Never skip ExecStart, which is
+  // the service itself.
   const optionalCommand = /^\s*Exec(?!Start\b)\w+\s*=[\s"']*-/;
   const isInImage = (path: string): boolean =>
     /^(?:(?:\/usr)?\/s?bin\/)?[^/]+$/.test(path) && imagePrograms.includes(basename(path));
@@ -98,7 +110,10 @@ function missingProgramOf(
     .find((path) => !isInImage(path) && !isInFiles(path));
 }
 
-/** Copies the user's own scripts to the servers. Scripts for standard services such as NFS are left out in favour of Debian's. */
+/**
+ * Copies the user's own scripts to the servers. Scripts for standard services such as NFS are left out in
+ * favour of Debian's.
+ */
 export function ownScriptSteps(layout: Layout): PlanStep[] {
   const own = resourcesOf(layout.configuration).filter((each) => isProvided(layout, each));
   return layout.servers.flatMap(({ node, configuration }) =>
@@ -132,7 +147,10 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
   );
 }
 
-/** Returns the lines of each distinct script, without comments (they may hold secrets) and without an agent's XML metadata. */
+/**
+ * Returns the lines of each distinct script, without comments (they may hold secrets) and without an agent's
+ * XML metadata.
+ */
 export function quotableScripts(sources: readonly Source[]): Script[] {
   const codeIn = (line: string): string =>
     line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*|^\s*<[?/!a-z].*>$/g, '$1').replace(/\s+/g, ' ');

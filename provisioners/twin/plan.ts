@@ -73,7 +73,8 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       ...tickleFolders.map(({ folder }) => `mkdir -p ${folder}`),
     ]),
     { title: manager.title, steps: manager.steps(settings, secrets, servesCommand(design)) },
-    // Clients with a mount (`attach`) stay connected. Wait until portblock has saved their connections, which it resets after a failover. Other clients do not stay connected.
+    // Clients with a mount (`attach`) stay connected. Wait until portblock has saved their connections, which
+    // it resets after a failover. Other clients do not stay connected.
     {
       title: 'Clients',
       steps: [

@@ -2,8 +2,8 @@ import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import type { ResourceKind } from '../../lab/own-cluster/resources.ts';
 
 /**
- * What twins run for real. Everything else gets a stand-in, or is refused. `npm run test:twins` starts each entry, and a unit
- * test fails if its clusters lack one.
+ * What twins run for real. Everything else gets a stand-in, or is refused. `npm run test:twins` starts each
+ * entry, and a unit test fails if its clusters lack one.
  */
 
 /** Agents and units that need nothing outside of the twin. They run with all of the user's parameters. */
@@ -38,7 +38,10 @@ export const heartbeatScripts = [
   ...['drbddisk', 'LVM', 'Filesystem', 'Delay'],
 ];
 
-/** The systemd unit for each kind of service, with any cluster manager. The user's distribution may name it differently. */
+/**
+ * The systemd unit for each kind of service, with any cluster manager. The user's distribution may name it
+ * differently.
+ */
 export const serviceUnits: Partial<Record<ResourceKind, string>> = {
   nfs: 'nfs-server',
   samba: 'smbd',

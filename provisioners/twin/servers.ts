@@ -42,7 +42,8 @@ export function serversOf({ configurations }: OwnCluster, input: Input): Servers
     return entries.find((each) => each.some(({ value }) => value === address || refersTo(value, host)));
   });
   const unmatchedEntries = entries.filter((each) => !matching.includes(each));
-  // A folder belongs to the server in its hostname file, or else to the longest name that it contains: `nfs-2` also contains `nfs`.
+  // A folder belongs to the server in its hostname file, or else to the longest name that it contains:
+  // `nfs-2` also contains `nfs`.
   const matchScore = ({ folder, sources }: Configuration, host: string): number => {
     const hasHostName = sources.some(({ kind, text }) => kind === 'hostname' && refersTo(text.trim(), host));
     const isInFolderName = (name: string): boolean =>

@@ -69,7 +69,8 @@ export function sharedDisks(
       'systemctl start iscsid.service',
       `iscsiadm -m node 2>&1 | grep -q ${iqn} || iscsiadm -m node -T ${iqn} -p ${portal.address} -o new`,
       loginCommand(portal),
-      // A path such as /dev/sdb may be a different LUN in the twin, so each disk gets a device-mapper device with a fixed name.
+      // A path such as /dev/sdb may be a different LUN in the twin, so each disk gets a device-mapper device
+      // with a fixed name.
       ...disks.flatMap(({ name, mib }, n) => [
         awaitDisk(diskPath(portal, n + 1)),
         `dmsetup create ${name} --table '0 ${mib * 2048} linear ${diskPath(portal, n + 1)} 0'`,

@@ -44,7 +44,9 @@ export interface TwinRequest {
   path: string;
   options: TwinOptions;
   packages?: OwnPackages | undefined;
-  /** The programs of Pacemaker and Corosync that the audit consults. If absent, the audit skips those checks. */
+  /**
+   * The programs of Pacemaker and Corosync that the audit consults. If absent, the audit skips those checks.
+   */
   tools?: Tools;
 }
 
@@ -60,7 +62,10 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   const disk =
     storage.resources.length > 0 ? 'DRBD' : storage.devices.length > 0 ? 'a shared disk' : 'no disk';
   const title = `Twin of ${name}: ${clientSetups.map((clientSetup) => clientSetup.title).join(' and ')} with ${disk} and ${manager.title}`;
-  /** Lists the differences from the user's cluster, by building a throwaway plan and collecting its `addCaveat` calls. */
+  /**
+   * Lists the differences from the user's cluster, by building a throwaway plan and collecting its
+   * `addCaveat` calls.
+   */
   const standIns = (values: Settings): StandIn[] => {
     const found = new Map<string, StandIn>();
     const reporting = designOf(cluster, options, ({ file, line }, text, weight) =>
@@ -107,7 +112,9 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
     }),
     cluster: (values) => modelOf(design, values),
   });
-  /** Appends the file and line of the setting that determines a phase's length, e.g. `deadtime=10 (ha.cf:3)`. */
+  /**
+   * Appends the file and line of the setting that determines a phase's length, e.g. `deadtime=10 (ha.cf:3)`.
+   */
   const withLine = (marker: PhaseMarker): PhaseMarker => {
     const { governedBy = '', setting = '' } = marker;
     const line = lines[setting];
@@ -127,7 +134,10 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   };
 }
 
-/** Returns where each resource is defined. heartbeat's log names a resource by its script, and Pacemaker's by its id. */
+/**
+ * Returns where each resource is defined. heartbeat's log names a resource by its script, and Pacemaker's by
+ * its id.
+ */
 function definitionsOf({ configuration }: Design): TwinFacts['definitions'] {
   return Object.fromEntries(
     resourcesOf(configuration).map(({ id, agent, type, at: { file, line } }) => [
@@ -157,7 +167,10 @@ function settingsOf({ configuration, servers, testedServices, storage }: Design)
   return [...settings, ...asWrittenSetting(settings, tunablesByServer)];
 }
 
-/** Returns the settings that differ from the files, and the audit findings that still apply with these settings. */
+/**
+ * Returns the settings that differ from the files, and the audit findings that still apply with these
+ * settings.
+ */
 function auditFacts(
   findings: readonly AuditFinding[],
   design: Design,

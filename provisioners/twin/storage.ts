@@ -12,7 +12,10 @@ import { lunsOf } from './services/iscsi.ts';
 export interface Storage {
   /** The servers with access to the data: the two with a DRBD replica, or all servers if there is no DRBD. */
   dataServers: readonly Server[];
-  /** The DRBD resources, starting with the first service's. Empty if the disks are shared, or if there is no disk. */
+  /**
+   * The DRBD resources, starting with the first service's. Empty if the disks are shared, or if there is no
+   * disk.
+   */
   resources: DrbdResource[];
   /** The resources that the twin adds, because the files lack them. */
   added: DrbdResource[];
@@ -26,7 +29,10 @@ export interface Device {
   path: string;
   /** The cluster resource that uses the device. */
   user: Resource;
-  /** The number of the DRBD device or shared disk. For a logical volume, this is the device that holds its volume group. */
+  /**
+   * The number of the DRBD device or shared disk. For a logical volume, this is the device that holds its
+   * volume group.
+   */
   minor: number;
   logical?: { group: string; name: string };
   /** Set for a path below /dev/drbd/by-res if the DRBD configuration is missing. */
@@ -150,7 +156,10 @@ function mountsOf({ configuration, addCaveat }: Input): Storage['mounts'] {
   });
 }
 
-/** Returns the volume group and logical volume that a path names; undefined unless a cluster resource activates that group. */
+/**
+ * Returns the volume group and logical volume that a path names; undefined unless a cluster resource
+ * activates that group.
+ */
 function logicalVolume(configuration: Configuration, path: string): Device['logical'] {
   const mapped = /^\/dev\/mapper\/(.*?[^-])-([^-].*)$/.exec(path)?.map((each) => each.replaceAll('--', '-'));
   const [, group = '', name = ''] = mapped ?? /^\/dev\/([^/]+)\/([^/]+)$/.exec(path) ?? [];
@@ -182,7 +191,8 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
     const direct = minorOf(configuration, path);
     if (direct !== undefined) return { path, user, minor: direct };
     const [, resource, number = '0'] = /^\/dev\/drbd\/by-res\/([^/]+)(?:\/(\d+))?$/.exec(path) ?? [];
-    // No file gives the minor of this device, so it gets a high number, which the other devices are unlikely to have.
+    // No file gives the minor of this device, so it gets a high number, which the other devices are unlikely
+    // to have.
     if (resource !== undefined)
       return { path, user, minor: 200 + n, volume: { resource, number: Number(number) } };
     const logical = logicalVolume(configuration, path);
@@ -204,7 +214,10 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
   });
 }
 
-/** Returns DRBD resources for devices that the files do not define. Configurations from forums often lack drbd.conf. */
+/**
+ * Returns DRBD resources for devices that the files do not define. Configurations from forums often lack
+ * drbd.conf.
+ */
 function addedResources(
   { configuration, mainFile, addCaveat }: Input,
   servers: readonly Server[],

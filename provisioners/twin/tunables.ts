@@ -49,8 +49,9 @@ export function tunablesOf(configuration: Configuration): Tunable[] {
 }
 
 /**
- * Returns the setting `asWritten`, if any values differ between servers or resources. It lists those settings, for example as
- * `deadtime=10; drbd.protocol=C`. While a setting has the listed value, the files are left as written.
+ * Returns the setting `asWritten`, if any values differ between servers or resources. It lists those
+ * settings, for example as `deadtime=10; drbd.protocol=C`. While a setting has the listed value, the files
+ * are left as written.
  */
 export function asWrittenSetting(settings: readonly Setting[], perServer: readonly Tunable[][]): Setting[] {
   const servers = perServer.map((all) => new Map(all.map((each) => [each.setting.name, each])));
@@ -65,7 +66,10 @@ export function asWrittenSetting(settings: readonly Setting[], perServer: readon
   return differing.length === 0 ? [] : [withDefault(setting, differing.join('; '))];
 }
 
-/** Returns the settings of one server. If the servers' files disagree and `--set` gave no value, this server's value is used. */
+/**
+ * Returns the settings of one server. If the servers' files disagree and `--set` gave no value, this server's
+ * value is used.
+ */
 export function serverSettings(configuration: Configuration, settings: Settings): Settings {
   const fromOwnFiles = tunablesOf(configuration).map(
     ({ setting }) => [setting.name, setting.defaults.current] as const,
@@ -102,7 +106,10 @@ function corosyncOptions({ corosync }: Configuration, names: RegExp): Option[] {
     .map((each) => ({ ...each, name: each.name.replace(/.*\./, '') }));
 }
 
-/** Returns a tunable whose default is the last value in `written`, or none if the option is absent or cannot be tuned. */
+/**
+ * Returns a tunable whose default is the last value in `written`, or none if the option is absent or cannot
+ * be tuned.
+ */
 function tunableIfSet(name: string, description: string, ...written: Option[]): Tunable[] {
   const { data: value } = plainValueSchema.safeParse(written.at(-1)?.value);
   if (written[0] === undefined || untunableOptions.test(written[0].name)) return [];

@@ -14,7 +14,10 @@ import type { Settings } from '../../lab/stack.ts';
 import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
 import { hasSeveralValues, tunablesOf, type Tunable } from './tunables.ts';
 
-/** Returns the tunables (values in the user's files that --set can change) that were changed. `text` is the new value. */
+/**
+ * Returns the tunables (values in the user's files that --set can change) that were changed. `text` is the
+ * new value.
+ */
 export function changedTunables(
   configuration: Configuration,
   settings: Settings,
@@ -39,7 +42,10 @@ export function paramOf({ id, params }: Resource, name: string, settings: Settin
   return value === undefined ? valueOf(params, name) : String(value);
 }
 
-/** Splits a line around an option's value. Handles `name value`, `name: value`, `name=value`, `(name) : value` and a CIB's nvpair. */
+/**
+ * Splits a line around an option's value. Handles `name value`, `name: value`, `name=value`, `(name) : value`
+ * and a CIB's nvpair.
+ */
 function splitLine(line: string, { name, value }: Option): Pick<SettingLine, 'before' | 'after'> | undefined {
   const [, before, after = ''] =
     new RegExp(`^(.*?${wordPattern(name)}(?:" value)?[\\s:="')]+)${wordPattern(value)}(.*)$`, 'i').exec(
@@ -48,11 +54,15 @@ function splitLine(line: string, { name, value }: Option): Pick<SettingLine, 'be
   return before === undefined ? undefined : { before, after };
 }
 
-/** Returns the text of a file, with the changed settings written into it. Lines keep their numbers, unless an option is added. */
+/**
+ * Returns the text of a file, with the changed settings written into it. Lines keep their numbers, unless an
+ * option is added.
+ */
 export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
   const lines = source.text.split('\n');
-  // A setup script can write several configuration files. Each becomes a Source with the script's name and line numbers, in which
-  // all lines outside that file are blank. So an option is in this Source only if its line is not blank.
+  // A setup script can write several configuration files. Each becomes a Source with the script's name and
+  // line numbers, in which all lines outside that file are blank. So an option is in this Source only if its
+  // line is not blank.
   const isInSource = ({ at }: Option): boolean => at.file === source.file && lines[at.line - 1] !== '';
   for (const { written: optionsInFiles, text } of changedTunables(configuration, settings))
     for (const option of optionsInFiles.filter(isInSource)) {
@@ -81,7 +91,8 @@ function addedToDrbd(
     !inFiles('fencing').some(fences) &&
     fences(settings['drbd.fencing']) &&
     !differsBetweenFiles(settings, 'drbd.fencing');
-  // If --set turns fencing on, add Pacemaker's fence handlers too. Without them, DRBD would block every takeover.
+  // If --set turns fencing on, add Pacemaker's fence handlers too. Without them, DRBD would block every
+  // takeover.
   if (cib && turnsFencingOn && inFiles('fence-peer').includes(undefined))
     for (const name of drbdSections.handlers.filter((each) => !added.has(`drbd.${each}`)))
       added.set(`drbd.${name}`, inFiles(name).find(Boolean) ?? `/usr/lib/drbd/crm-${name}.sh`);
@@ -126,8 +137,10 @@ export function settingLines(configuration: Configuration): Record<string, Setti
 }
 
 const citable = [
-  /^<?primitive|(?:resource|stonith) create|::|location|<expression|group|order|interleave|utilization/i, // Resources and constraints
-  /^(?:script|user)\s|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|vrrp_strict/i, // keepalived
+  // Resources and constraints
+  /^<?primitive|(?:resource|stonith) create|::|location|<expression|group|order|interleave|utilization/i,
+  // keepalived
+  /^(?:script|user)\s|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|vrrp_strict/i,
   /drbdadm|fence-peer|pri-|time|delay|sleep|^\/\S* +\S*\(/i, // DRBD, timers and exports
 ];
 

@@ -5,14 +5,18 @@ import type { RunRecord } from '../../lab/results/record.ts';
 /** The first difference between the events of two runs in virtual time. Their writes may differ earlier. */
 export interface FirstDifference {
   atMs: number;
-  /** The next event in each run; null if the run had no more events. Both are null if the runs differ only in other data, e.g. writes. */
+  /**
+   * The next event in each run; null if the run had no more events. Both are null if the runs differ only in
+   * other data, e.g. writes.
+   */
   a: string | null;
   b: string | null;
 }
 
 /**
  * Compares what happened in two runs of the same experiment, to the microsecond.
- * @returns `identical`, or the first difference; null if the stacks or scenarios differ, or a run was not in virtual time
+ * @returns `identical`, or the first difference; null if the stacks or scenarios differ, or a run was not in
+ *   virtual time
  */
 export function firstDifferenceOf(a: RunRecord, b: RunRecord): 'identical' | FirstDifference | null {
   if (a.accelerator !== 'virtual' || b.accelerator !== 'virtual') return null;

@@ -47,11 +47,17 @@ export interface CellComparison {
   /** The median stalls of the other windows, e.g. the failback. */
   windows: { name: string; stall: SecondsPair }[];
   phases: PhaseChange[];
-  /** The phase that differs most; null if no difference is known, or if only one night has a time for that phase. */
+  /**
+   * The phase that differs most; null if no difference is known, or if only one night has a time for that
+   * phase.
+   */
   mostChanged: string | null;
   errors: RunComparison['errors'];
   settings: Difference[];
-  /** The packages that differ between the last runs of the nights; null if some differ, but the records that list them are missing. */
+  /**
+   * The packages that differ between the last runs of the nights; null if some differ, but the records that
+   * list them are missing.
+   */
   versions: Difference[] | null;
 }
 

@@ -58,7 +58,9 @@ export interface RunComparison {
   settings: Difference[];
   /** Packages, e.g. `drbd-utils on nfs01`. */
   versions: Difference[];
-  /** Where the runs first differ; null if they are different experiments, or were not both in virtual time. */
+  /**
+   * Where the runs first differ; null if they are different experiments, or were not both in virtual time.
+   */
   parting: 'identical' | FirstDifference | null;
   /** Hashes of the events; null for a run that was not in virtual time. */
   digests: { a: string | null; b: string | null };

@@ -17,13 +17,15 @@ const labels: Record<Violation['kind'], string> = {
 
 export function headlineOf({ kind, cause, causeId }: Violation): string {
   if (kind === 'two-active') return labels[kind];
-  // Without a `causeId`, `cause` only lists the faults, e.g. "after a power cut", so it follows the label without a colon.
+  // Without a `causeId`, `cause` only lists the faults, e.g. "after a power cut", so it follows the label
+  // without a colon.
   return causeId === undefined ? `${labels[kind]} ${cause}` : `${labels[kind]}: ${cause}`;
 }
 
 export function summaryOf({ tries, findings, seconds, isComplete, missingShards }: Hunt): string {
   const shards = missingShards ? ` Missing or unfinished shards: ${missingShards.join(', ')}.` : '';
-  // Count the distinct server states seen at or after each try's last step. `isMissed` means that a step could not be executed.
+  // Count the distinct server states seen at or after each try's last step. `isMissed` means that a step
+  // could not be executed.
   const completedTries = tries.filter(({ outcome }) => !outcome.isMissed);
   const statesAfterLastStep = tries.flatMap(({ outcome }) => outcome.moments);
   const states = new Set([...completedTries, ...statesAfterLastStep].map(({ servers }) => servers.words));
@@ -67,7 +69,8 @@ const situations: readonly [string, Situation][] = [
 
 /** Returns what the hunt has not tried or not counted, so that "no finding" is not mistaken for proof. */
 export function gapsOf({ tries, actions }: Hunt): string[] {
-  // Leave out the tries in which a step could not be executed (`isMissed`), and those that could not be judged (`doubt`).
+  // Leave out the tries in which a step could not be executed (`isMissed`), and those that could not be
+  // judged (`doubt`).
   const validTries = tries.filter(({ outcome }) => !outcome.isMissed && outcome.doubt === undefined);
   const unused = actions.filter(
     (action) => !validTries.some(({ steps }) => steps.some((step) => step.do === action)),
@@ -88,7 +91,10 @@ export function gapsOf({ tries, actions }: Hunt): string[] {
   ];
 }
 
-/** Lists the tries (runs of the hunt) that could not be judged, each with the reason, which is stored as `doubt`. */
+/**
+ * Lists the tries (runs of the hunt) that could not be judged, each with the reason, which is stored as
+ * `doubt`.
+ */
 export function inconclusiveTries({ tries }: Hunt): string[] {
   return tries.flatMap(({ outcome: { doubt } }, n) => (doubt === undefined ? [] : `try ${n + 1}: ${doubt}`));
 }

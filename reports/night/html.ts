@@ -73,8 +73,8 @@ function figure(name: string, value: number, note: string, tone: 'fail' | 'unkno
 }
 
 /**
- * Renders the table of stacks and scenarios. On a narrow screen each stack becomes a list. The ARIA roles are explicit because some
- * browsers drop the implicit roles of a table that is laid out as blocks.
+ * Renders the table of stacks and scenarios. On a narrow screen each stack becomes a list. The ARIA roles are
+ * explicit because some browsers drop the implicit roles of a table that is laid out as blocks.
  */
 function matrixSection(view: NightView): Html {
   const rows = view.rows.map(
@@ -158,7 +158,9 @@ function gapSection({ gaps }: NightView): Html {
 ${table('Not measured', ['Cell or record', 'Runs', 'What happened', 'Why'], rows, { stacked: true })}</section>`;
 }
 
-/** Renders all cells with their figures and runs. A cell that has its own section above links to that section. */
+/**
+ * Renders all cells with their figures and runs. A cell that has its own section above links to that section.
+ */
 function cellSection({ cells, regressed, noticed }: NightView): Html {
   const described = new Set([...regressed, ...noticed]);
   if (cells.length === 0) return h``;

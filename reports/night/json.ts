@@ -10,7 +10,10 @@ import { jsonEscape } from '../shared/html.ts';
 
 const schema = 1;
 
-/** `report.json`, and the output of `lab nightly --json`. `schema` changes only if a field is removed or changes its meaning. */
+/**
+ * `report.json`, and the output of `lab nightly --json`. `schema` changes only if a field is removed or
+ * changes its meaning.
+ */
 export const NightDocument = z.object({
   schema: z.literal(schema),
   kind: z.literal('lab-night'),

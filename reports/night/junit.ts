@@ -16,7 +16,10 @@ import {
 } from './view.ts';
 import { incompleteSuite, renderJunit, type Problem, type TestCase } from '../shared/junit.ts';
 
-/** Renders a night as JUnit XML, with a suite for each stack and a test case for each cell. docs/files.md describes the mapping. */
+/**
+ * Renders a night as JUnit XML, with a suite for each stack and a test case for each cell. docs/files.md
+ * describes the mapping.
+ */
 export function renderNightJunit(report: NightReport): string {
   const view = nightView(report);
   const { night, judgement } = report;
@@ -62,7 +65,10 @@ function caseOf(cell: CellView): TestCase {
   };
 }
 
-/** Returns undefined (a pass) even for a cell that fails as often as before, because a night only looks for regressions. */
+/**
+ * Returns undefined (a pass) even for a cell that fails as often as before, because a night only looks for
+ * regressions.
+ */
 function problemOf(cell: CellView): Problem | undefined {
   const { verdict } = cell.judged;
   if (verdict === 'regressed') {

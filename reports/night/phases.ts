@@ -2,7 +2,10 @@ import type { PhaseSummary, RunSummary } from '../../lab/results/run-summary.ts'
 import { distributionOf, thousandths } from '../../lab/util/statistics.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
-/** Returns the median of each phase of the first window, ignoring runs that missed its end. `governedBy` is the last run's. */
+/**
+ * Returns the median of each phase of the first window, ignoring runs that missed its end. `governedBy` is
+ * the last run's.
+ */
 export function phaseMedians(runs: readonly Pick<RunSummary, 'phases'>[]): PhaseSummary[] {
   const all = runs.flatMap(({ phases }) => phases);
   return [...groupBy(all, ({ name }) => name)].map(([name, occurrences]) => ({
@@ -18,11 +21,17 @@ export interface PhaseChange {
   nowSeconds: number | null;
   /** null if either time is unknown, or if the hosts are not comparable. */
   differenceSeconds: number | null;
-  /** The setting that determines the phase's length: `deadtime=10`, or `deadtime=10, now deadtime=30` if it has changed. */
+  /**
+   * The setting that determines the phase's length: `deadtime=10`, or `deadtime=10, now deadtime=30` if it
+   * has changed.
+   */
   governedBy: string | null;
 }
 
-/** Compares phases by name. @param comparable false for different kinds of hosts, between which no difference is calculated */
+/**
+ * Compares phases by name.
+ * @param comparable false for different kinds of hosts, between which no difference is calculated
+ */
 export function phaseChanges(
   before: readonly PhaseSummary[],
   now: readonly PhaseSummary[],

@@ -15,7 +15,9 @@ export type RunView = ReturnType<typeof runView>;
 /** The report data for a cell, i.e. one scenario on one stack. */
 export type CellView = ReturnType<typeof cellView>;
 
-/** A gap in the results of a night: a run that was planned but not measured, or whose record cannot be used. */
+/**
+ * A gap in the results of a night: a run that was planned but not measured, or whose record cannot be used.
+ */
 export interface Gap {
   kind: 'infrastructure failure' | 'skipped' | 'no usable record';
   /** A cell, or the id of the record. */
@@ -35,7 +37,10 @@ export function nightView(report: NightReport) {
   const scenarios = [...new Set(cells.map(({ cell }) => cell.scenario))];
   return {
     report,
-    /** The report has a table (the matrix) with a row for each stack and a column for each scenario. These are their names. */
+    /**
+     * The report has a table (the matrix) with a row for each stack and a column for each scenario. These are
+     * their names.
+     */
     rows: [...new Set(cells.map(({ row }) => row))],
     scenarios,
     /** Returns the cells in a row of the matrix, one for each scenario. */
@@ -54,7 +59,10 @@ export function nightView(report: NightReport) {
       (cell) => cell.judged.verdict !== 'regressed' && cell.findings.some((each) => !isAboutGap(each, cell)),
     ),
     gaps: gapsOf(cells, report),
-    /** Settings, packages and providers that differ from the accepted history; the change that affects the most cells comes first. */
+    /**
+     * Settings, packages and providers that differ from the accepted history; the change that affects the
+     * most cells comes first.
+     */
     changes: [...new Set(cells.flatMap(({ judged }) => judged.suspects))]
       .map((change) => ({ change, cells: cells.filter(({ judged }) => judged.suspects.includes(change)) }))
       .sort((a, b) => b.cells.length - a.cells.length),
@@ -97,7 +105,10 @@ function cellView(cell: NightCell, id: string, report: NightReport) {
   const measured = runs.filter(({ attempt }) => attempt.outcome === 'measured');
   const count = (verdict: Verdict): number => measured.filter((run) => run.verdict === verdict).length;
   return {
-    /** An anchor for links within a page, e.g. `cell-3`. It is generated, so that a cell's key never becomes part of the markup. */
+    /**
+     * An anchor for links within a page, e.g. `cell-3`. It is generated, so that a cell's key never becomes
+     * part of the markup.
+     */
     id,
     cell,
     /** The row of the matrix: stack, edition and label, as in the cell's key. */
@@ -115,7 +126,8 @@ function cellView(cell: NightCell, id: string, report: NightReport) {
     medianSeconds: distributionOf(judged.now)?.median ?? null,
     beforeSeconds: distributionOf(judged.before)?.median ?? null,
     history: report.history.get(cell.key) ?? [],
-    trend: report.trend.get(cell.key) ?? [], // The results of recent nights, whether they were accepted or not.
+    // The results of recent nights, whether they were accepted or not.
+    trend: report.trend.get(cell.key) ?? [],
     leftOut: night.leftOut
       .filter((each) => each.cell === cell.key)
       .map(({ repeats, why }) => ({ repeats, why })),
@@ -191,7 +203,10 @@ export function stallChange({ medianSeconds, beforeSeconds, judged }: CellView):
   return `${stall}, was ${shortSeconds(beforeSeconds)}${change}`;
 }
 
-/** Explains a cell's verdict: its findings, the phase that changed most, and changed settings or versions (`suspects`). */
+/**
+ * Explains a cell's verdict: its findings, the phase that changed most, and changed settings or versions
+ * (`suspects`).
+ */
 export function detailsOf({ findings, judged: { phase, suspects } }: CellView): string[] {
   return [
     ...findings.map(({ kind, message }) => `${findingWords[kind]}: ${message}`),

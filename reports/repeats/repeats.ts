@@ -33,15 +33,16 @@ export interface WindowSummary {
 }
 
 /**
- * Summarises runs, with one summary for each stack, edition, scenario, settings and kind of host. Runs with the verdict unknown are
- * counted, but the figures exclude them.
+ * Summarises runs, with one summary for each stack, edition, scenario, settings and kind of host. Runs with
+ * the verdict unknown are counted, but the figures exclude them.
  */
 export function summariseRepeats(records: readonly RunRecord[]): RepeatSummary[] {
   const groups = groupBy(records, ({ stack, edition, scenario, settings }) =>
     JSON.stringify([stack, edition, scenario, Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1))]),
   );
   return [...groups.values()].flatMap((group) => {
-    // A broken run may lack the details of its host, so it is counted under the host class of the first complete run.
+    // A broken run may lack the details of its host, so it is counted under the host class of the first
+    // complete run.
     const complete = group.find(({ broken }) => broken === null) ?? group[0];
     const byHost = groupBy(group, (each) => hostClassOf(each.broken === null ? each : complete));
     return [...byHost].map(([hostClass, runs]) => summaryOf(runs, hostClass));

@@ -34,7 +34,9 @@ export function seriesTitle(
   return printable(`${series.scenario} on ${series.stack}, ${counted(runs, 'run')}${seeds}`);
 }
 
-/** The settings and the kind of host that distinguish this summary from others of the same scenario and stack. */
+/**
+ * The settings and the kind of host that distinguish this summary from others of the same scenario and stack.
+ */
 function distinguishingText(summary: RepeatSummary, all: readonly RepeatSummary[]): string {
   const { stack, scenario, settings, hostClass } = summary;
   const similar = all.filter((each) => each.stack === stack && each.scenario === scenario);

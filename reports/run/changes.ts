@@ -32,15 +32,23 @@ export interface Change extends Pick<Tuning, 'reason' | 'risk' | 'source'> {
   change: string;
   /** The change as options of `lab scenario`; null if no value is known that would help. */
   option: string | null;
-  /** The name of the setting, its current value, and the better value; null if no value is known that would help. */
+  /**
+   * The name of the setting, its current value, and the better value; null if no value is known that would
+   * help.
+   */
   setting: string | null;
   from: string | null;
   to: string | null;
-  /** How much shorter the longest stall in `window` would have been; 0 if only file locks benefit, null if not known. */
+  /**
+   * How much shorter the longest stall in `window` would have been; 0 if only file locks benefit, null if not
+   * known.
+   */
   savesSeconds: number | null;
   /** How much shorter the time without new file locks would have been. */
   savesLockSeconds: number;
-  /** The window whose stall would be shorter; null if only file locks benefit, or if the gain is not known. */
+  /**
+   * The window whose stall would be shorter; null if only file locks benefit, or if the gain is not known.
+   */
   window: string | null;
   /** The runs that tested this advice; null if none did. */
   trial: Trial | null;
@@ -73,7 +81,8 @@ export function changesOf(record: AdviceInput): Change[] {
       changes.set(key, { ...better, seconds, savesLockSeconds });
     }
   };
-  // After lost data or two active servers, do not suggest a quicker takeover: it would make a split brain more likely.
+  // After lost data or two active servers, do not suggest a quicker takeover: it would make a split brain
+  // more likely.
   const wasUnsafe =
     hasLoss(record.clients) || overlapsOf(record.tenures ?? []).some(({ of }) => of === 'replica');
   for (const window of windows)
@@ -103,7 +112,10 @@ type AdviceInput = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' |
   tenures?: RunRecord['tenures'];
 };
 
-/** If writes failed with EACCES, suggests starting the service address after the export, even if that saves no time. */
+/**
+ * If writes failed with EACCES, suggests starting the service address after the export, even if that saves no
+ * time.
+ */
 function errorChanges({ clients, settings, windows }: AdviceInput): Change[] {
   const tuning = clients.some(({ errors }) => 'EACCES' in errors) ? addressLast(settings) : undefined;
   const phase = windows.flatMap(({ phases }) => phases).find(({ name }) => name === 'export');
@@ -133,7 +145,8 @@ function wasTakeoverBlocked({ phases }: Window): boolean {
 
 /** Returns false for a short phase, because advice on it would distract from the phases that matter. */
 function deservesAdvice({ name, seconds }: Phase, window: Window): boolean {
-  // Give no advice on fencing if something else blocked the takeover, because a shorter delay would not have helped.
+  // Give no advice on fencing if something else blocked the takeover, because a shorter delay would not have
+  // helped.
   if (name === 'fence' && wasTakeoverBlocked(window)) return false;
   return (seconds ?? 0) >= notableSeconds(window);
 }
@@ -142,7 +155,10 @@ function deservesAdvice({ name, seconds }: Phase, window: Window): boolean {
 const notableSeconds = ({ stallSeconds }: Window): number =>
   Math.max(minGainSeconds, 0.05 * (stallSeconds ?? 0));
 
-/** For these settings, the advice stored in `phase.shorten` is ignored, because in older records it is missing or wrong. */
+/**
+ * For these settings, the advice stored in `phase.shorten` is ignored, because in older records it is missing
+ * or wrong.
+ */
 const hasCalculatedAdvice = ({ setting = '' }: Phase): boolean =>
   ['deadtime', 'token', 'autoFailback', 'fencing'].includes(setting);
 
@@ -158,12 +174,14 @@ const minGainSeconds = 0.5;
 
 /** Returns the setting that shortens the stall by shortening this phase; undefined if there is none. */
 function bestGain(phase: Phase, window: Window, record: AdviceInput): Gain | undefined {
-  // Estimate no gain if the takeover did not succeed, or if the stall has not ended and its length is therefore unknown.
+  // Estimate no gain if the takeover did not succeed, or if the stall has not ended and its length is
+  // therefore unknown.
   if (isStallUnfinished(window) || wasTakeoverBlocked(window)) return undefined;
   const gains = allGains(phase, window, record).filter(
     ({ savesSeconds }) => savesSeconds >= notableSeconds(window),
   );
-  // The changes are sorted safest first. Take the first that achieves half its ideal saving, or else the one that saves most.
+  // The changes are sorted safest first. Take the first that achieves half its ideal saving, or else the one
+  // that saves most.
   const safest = gains.find(({ savesSeconds, idealSeconds }) => savesSeconds >= idealSeconds / 2);
   return safest ?? highest(gains, ({ savesSeconds }) => savesSeconds);
 }
@@ -224,7 +242,10 @@ function changeFrom(tuning: Tuning, savesSeconds: number, phase: Phase, window: 
   };
 }
 
-/** Returns changes that let clients take locks again sooner: no failback, a shorter grace period, or a newer NFS version. */
+/**
+ * Returns changes that let clients take locks again sooner: no failback, a shorter grace period, or a newer
+ * NFS version.
+ */
 function lockChanges({ phases, seconds }: LockWait, { settings, windows }: AdviceInput): Change[] {
   const secondsOf = (name: string): number => phases.find((phase) => phase.name === name)?.seconds ?? 0;
   const changes: Change[] = [];
@@ -238,7 +259,8 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Advic
   };
   const downAgain = phases.find(({ name }) => name === 'away-again');
   const graceSeconds = Number(settings['nfs.graceTime'] ?? 90);
-  // Without a failback, clients would wait only for the first outage (`away`), one grace period and their own retry.
+  // Without a failback, clients would wait only for the first outage (`away`), one grace period and their own
+  // retry.
   const failbackSeconds = seconds - secondsOf('away') - graceSeconds - secondsOf('lock-retry');
   if (windows.some(isFailback)) add(noFailback(settings), downAgain, failbackSeconds);
   const graces = phases.filter(({ name }) => name.startsWith('lock-grace'));

@@ -2,7 +2,8 @@ import { maxStallIn, type RunRecord } from '../../lab/results/record.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 
 /**
- * Returns the command that repeats a run with other settings; undefined if an older record does not show how it was started.
+ * Returns the command that repeats a run with other settings; undefined if an older record does not show how
+ * it was started.
  * @param changes arguments of `--set`, which replace those of the run
  * @param otherScenario replaces the scenario of the run
  */
@@ -15,7 +16,8 @@ export function commandToTry(
   const { scenario, stack, set } = record.rerun;
   const settings = new Map([...set, ...changes].map((each) => [each.replace(/=.*/s, ''), each]));
   const limit = maxStallIn(record);
-  // `blow` is the stored name for the timing of the first fault. It is kept, so that the two runs are comparable.
+  // `blow` is the stored name for the timing of the first fault. It is kept, so that the two runs are
+  // comparable.
   const { seed, of: runCount = 1 } = record.blow ?? {};
   const args = [
     otherScenario ?? scenario,

@@ -14,7 +14,9 @@ import { moment } from '../shared/figures.ts';
 import { hanging, type Screen } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';
 
-/** What differs between an inspection and the healthy cluster. A difference need not be the cause of anything. */
+/**
+ * What differs between an inspection and the healthy cluster. A difference need not be the cause of anything.
+ */
 export interface InspectionView {
   title: string;
   /** True for the one that the terminal report shows. */
@@ -22,7 +24,10 @@ export interface InspectionView {
   rows: { machine: string; what: string; text: string }[];
 }
 
-/** How each topic is introduced if a line is added, and if one is missing. The topics that most often matter come first. */
+/**
+ * How each topic is introduced if a line is added, and if one is missing. The topics that most often matter
+ * come first.
+ */
 const labels: Record<Exclude<Topic, 'path'>, readonly [added: string, missing: string]> = {
   cib: ['new in the CIB', 'gone from the CIB'],
   firewall: ['new firewall rule', 'firewall rule gone'],
@@ -82,7 +87,9 @@ function rowsOf(differences: readonly Difference[]): InspectionView['rows'] {
   });
 }
 
-/** Names what could not be compared, so that it is not taken for unchanged. A machine that is down is no news. */
+/**
+ * Names what could not be compared, so that it is not taken for unchanged. A machine that is down is no news.
+ */
 function unansweredRows(now: Inspection, healthy: Inspection): InspectionView['rows'] {
   const rowFor = (machine: string, answers: Answers = {}, before: Answers = {}): InspectionView['rows'] => {
     const topics = Topic.options.filter((topic) => topic in before && !(topic in answers));
@@ -96,7 +103,10 @@ function unansweredRows(now: Inspection, healthy: Inspection): InspectionView['r
   ];
 }
 
-/** Renders the differences. With `maxRows`, each row is cut to one line, and the rest is left to `lab explain`. */
+/**
+ * Renders the differences. With `maxRows`, each row is cut to one line, and the rest is left to
+ * `lab explain`.
+ */
 export function differenceLines(
   { title, rows }: InspectionView,
   { width, paint }: Screen,

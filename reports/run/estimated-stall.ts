@@ -15,13 +15,16 @@ export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']
 
 /** The estimate is averaged over this many failure times, spread evenly between two heartbeats. */
 const sampleCount = 20;
-/** First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c, XS_TCP_INIT_REEST_TO). */
+/**
+ * First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c,
+ * XS_TCP_INIT_REEST_TO).
+ */
 const retryAfterRefusalSeconds = 3;
 
 /**
- * Estimates how much shorter a stall would be if the failure were detected sooner, on average over the moments at which a server can
- * fail. A client notices that the service is back only when it tries again. TCP doubles the time between retries, so a service that
- * is back sooner does not always help.
+ * Estimates how much shorter a stall would be if the failure were detected sooner, on average over the
+ * moments at which a server can fail. A client notices that the service is back only when it tries again. TCP
+ * doubles the time between retries, so a service that is back sooner does not always help.
  */
 export function savedByDetection(
   window: Window,
@@ -30,7 +33,8 @@ export function savedByDetection(
   events: RunRecord['events'],
 ): number {
   const stallSeconds = window.stallSeconds ?? 0;
-  // Cap detection at the current timeout. If it took longer, the server kept sending heartbeats at first, e.g. with a hung disk.
+  // Cap detection at the current timeout. If it took longer, the server kept sending heartbeats at first,
+  // e.g. with a hung disk.
   const detectSeconds = Math.min(detect.seconds ?? 0, currentMostSeconds);
   const reconnect = window.phases.findLast(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;
@@ -47,7 +51,8 @@ export function savedByDetection(
   const stallFor = (detectedAt: number): number => {
     const serviceBackAt = detectedAt + takeoverSeconds;
     if (retries.length === 0) return serviceBackAt + clientSeconds;
-    // Start at the first recorded retry after the address is up. The server refuses the client until the service is back.
+    // Start at the first recorded retry after the address is up. The server refuses the client until the
+    // service is back.
     let retryAt = retries.find((at) => at >= detectedAt + addressSeconds) ?? stallSeconds;
     while (retryAt < serviceBackAt) retryAt += retryAfterRefusalSeconds;
     return retryAt;

@@ -9,15 +9,17 @@ import { packed, wrap } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';
 
 /**
- * Quotes, in up to `height` lines, the user's scripts and resource definitions that are named in the outage timeline or in a
- * phase. `lab` cannot see inside a running script, so it shows the code without blaming a particular line.
+ * Quotes, in up to `height` lines, the user's scripts and resource definitions that are named in the outage
+ * timeline or in a phase. `lab` cannot see inside a running script, so it shows the code without blaming a
+ * particular line.
  */
 export function excerptLines(record: RunRecord, scripts: Script[], height: number, width: number): string[] {
   const { story = happeningsOf(runOf(record)), startMs = Infinity, windows } = mainOutage(record) ?? {};
   const phases = (windows ?? record.windows).flatMap((window) => window.phases);
   const resources = story.flatMap(({ resource }) => resource ?? []);
   const definitions = [...new Set(resources.flatMap((each) => definitionOf(record, each) ?? []))];
-  // Find the faults and operator's commands (category `trigger`) that led to the outage. Later commands are usually repairs.
+  // Find the faults and operator's commands (category `trigger`) that led to the outage. Later commands are
+  // usually repairs.
   const triggers = story.filter(({ category, atMs }) => category === 'trigger' && atMs < startMs + 1000);
   const names = [
     ...story.flatMap(({ setting = '' }) => namesIn({ text: setting })),
@@ -50,12 +52,14 @@ const namesIn = ({ text }: { text: string }): string[] =>
   (text.match(/(?<=[/:])[\w.-]+(?![\w./-])/g) ?? []).map((name) => basename(name, '.service'));
 
 /**
- * Renders as much of a script as fits, centred on the first line that is cited in the story or that resembles a quoted message.
- * If there is no such line, shows the start of the script, or nothing if less than half of it fits.
+ * Renders as much of a script as fits, centred on the first line that is cited in the story or that resembles
+ * a quoted message. If there is no such line, shows the start of the script, or nothing if less than half of
+ * it fits.
  */
 function renderExcerpt(code: Script, story: readonly StoryLine[], height: number, width: number): string[] {
   const citations = story.map(({ setting }) => setting).join();
-  // Search the code for the first and last 15 characters of each logged message, because the middle is often a variable.
+  // Search the code for the first and last 15 characters of each logged message, because the middle is often
+  // a variable.
   const fragments = story
     .flatMap(({ quotes = [], category }) => (category === 'trigger' ? [] : quotes))
     .flatMap(({ text }) => (text.length > 15 ? [text.slice(0, 15), text.slice(-15)] : []));

@@ -31,7 +31,10 @@ import {
 } from './verdict.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 
-/** A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it before showing it. */
+/**
+ * A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it
+ * before showing it.
+ */
 export interface Explanation extends Pick<RunRecord, 'startedAt' | 'stack' | 'scenario' | 'verdict'> {
   run: string;
   /** For a twin: where the user's files are. */
@@ -58,7 +61,10 @@ export interface Explanation extends Pick<RunRecord, 'startedAt' | 'stack' | 'sc
   /** What could be changed to shorten the stalls, most effective first. */
   changes: Change[];
   ungoverned: PhasesWithoutAdvice; // The phases for which there is no advice.
-  /** How to prevent two active servers, or a takeover with old data; empty if neither happened, or if no further advice applies. */
+  /**
+   * How to prevent two active servers, or a takeover with old data; empty if neither happened, or if no
+   * further advice applies.
+   */
   prevention: string;
   /** Settings that people often blame, but that had no effect on this run. */
   ineffective: { setting: string; value: string; why: string }[];
@@ -72,7 +78,10 @@ export interface ExplainedWindow extends Pick<Window, 'name' | 'title' | 'stallS
   parts: ExplainedPart[];
   /** What the scenario did during the stall and what went wrong; empty for a clean takeover. */
   faults: { afterSeconds: number; text: string }[];
-  /** A sentence on how long no server could have served safely during the stall; empty if that was less than a second. */
+  /**
+   * A sentence on how long no server could have served safely during the stall; empty if that was less than a
+   * second.
+   */
   blameless: string;
   isUnexpected: boolean;
   /** These are lists of sentences, which may be empty. */
@@ -118,7 +127,10 @@ export function explain(record: RunRecord): Explanation {
   };
 }
 
-/** Returns `timeo` if every stall ended before it expired. A client waits for `timeo` only if the failed server had received its request. */
+/**
+ * Returns `timeo` if every stall ended before it expired. A client waits for `timeo` only if the failed
+ * server had received its request.
+ */
 function ineffectiveIn(record: RunRecord): Explanation['ineffective'] {
   if (changesOf(record).some(({ setting }) => setting === 'timeo')) return [];
   const timeo = timeoOf(record.settings);
@@ -200,13 +212,18 @@ function adviceSentences(window: Window, record: RunRecord): string[] {
   );
 }
 
-/** Reports heartbeats that were late while nothing was broken. They suggest that a shorter timer would cause false failovers. */
+/**
+ * Reports heartbeats that were late while nothing was broken. They suggest that a shorter timer would cause
+ * false failovers.
+ */
 export function lateHeartbeats({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): string[] {
-  // Stop counting at the first operator command (`order`), fencing or crash: a server may then be down without an injected fault.
+  // Stop counting at the first operator command (`order`), fencing or crash: a server may then be down
+  // without an injected fault.
   const untilMs = events.find(({ kind }) =>
     /^(?:order|fenced|reset-itself|halted-itself|kernel-crashed)$/.test(kind),
   )?.atMs;
-  // Ignore a heartbeat if a fault overlaps any part of its delay (`ms`). It is logged on arrival, possibly after the healing.
+  // Ignore a heartbeat if a fault overlaps any part of its delay (`ms`). It is logged on arrival, possibly
+  // after the healing.
   const late = events.filter(
     ({ kind, atMs, ms = 0 }) =>
       kind === 'peer-late' &&

@@ -14,9 +14,10 @@ const crashes = ['power-off', 'halt', 'reset'];
 const reactionMs = 10_000;
 
 /**
- * Extracts the facts that are needed to confirm audit findings. `split` is the first period with two DRBD primaries, and `moves`
- * lists the moves of service addresses. If the run has exactly one fault, `sole` is that fault, `crashed` is the node that it
- * took down, and `during` returns the events while it lasted. `all` returns events from the whole run.
+ * Extracts the facts that are needed to confirm audit findings. `split` is the first period with two DRBD
+ * primaries, and `moves` lists the moves of service addresses. If the run has exactly one fault, `sole` is
+ * that fault, `crashed` is the node that it took down, and `during` returns the events while it lasted. `all`
+ * returns events from the whole run.
  */
 export function factsOf(record: RunRecord) {
   const { events, faults, tenures: holdingPeriods, clients, windows } = record;
@@ -47,7 +48,10 @@ export function factsOf(record: RunRecord) {
     during,
     crashed,
     wasFencingTried: all('fence-asked', 'fence-failed', 'fenced', 'fence-confirmed').length > 0,
-    /** Set if a server took over with old data, and writes were lost. `bootedWithoutPeer` is true if it had not seen its peer since booting. */
+    /**
+     * Set if a server took over with old data, and writes were lost. `bootedWithoutPeer` is true if it had
+     * not seen its peer since booting.
+     */
     stale: stale && {
       node: promoted,
       server: stale.before.servers[promoted],
@@ -66,10 +70,16 @@ export function factsOf(record: RunRecord) {
 }
 type Facts = ReturnType<typeof factsOf>;
 
-/** Returns what went wrong if the run confirms the finding. `about` lists the finding's servers, resources or values. */
+/**
+ * Returns what went wrong if the run confirms the finding. `about` lists the finding's servers, resources or
+ * values.
+ */
 type Evidence = (facts: Facts, about: readonly string[]) => string | false | undefined;
 
-/** Returns true if the run overrode a matching setting with `--set`, so that the user's files are not to blame. */
+/**
+ * Returns true if the run overrode a matching setting with `--set`, so that the user's files are not to
+ * blame.
+ */
 const isOverridden = ({ record }: Facts, settings: RegExp): boolean =>
   record.twin?.set?.some((each) => settings.test(each)) === true;
 
@@ -94,7 +104,10 @@ const lockLost: Evidence = ({ record, split }) =>
   lockCauseOf(record)?.id === 'not-reclaimed' &&
   'a file lock was lost at the failover';
 
-/** Confirms that nothing restarted a dead service. Skipped if there are several services: it is not recorded which one died. */
+/**
+ * Confirms that nothing restarted a dead service. Skipped if there are several services: it is not recorded
+ * which one died.
+ */
 const staysDown: Evidence = ({ record, sole, stalledMs, during, causes }, about) =>
   about.length > 0 &&
   record.clients.every(({ service }) => service === undefined) &&
@@ -117,14 +130,18 @@ function addressWithoutData({ held, split }: Facts): HoldingPeriod | undefined {
   );
 }
 
-/** How a run confirms each finding. Unlisted findings either prevent a twin from starting, or cannot occur in a twin. */
+/**
+ * How a run confirms each finding. Unlisted findings either prevent a twin from starting, or cannot occur in
+ * a twin.
+ */
 export const evidence: Partial<Record<FindingId, Evidence>> = {
   'no-fencing': (facts, about) =>
     facts.split !== undefined
       ? !facts.wasFencingTried && !isOverridden(facts, /-enabled=/) && 'both servers were active'
       : facts.all('fence-asked').length === 0 && notFenced(facts, about),
   'fence-delay-eats-timeout': notFenced,
-  // Count it as a race if the servers fence each other within 2 s, because neither can have rebooted in between.
+  // Count it as a race if the servers fence each other within 2 s, because neither can have rebooted in
+  // between.
   'fence-race': (facts) =>
     !isOverridden(facts, /delay\w*=/) &&
     facts
@@ -160,7 +177,8 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
   'async-replication': ({ loss }) => loss?.id === 'async-replication' && loss.because,
   'stale-takeover': tookOverStale,
   'handler-never-called': tookOverStale,
-  // Only a disk marked Outdated or Inconsistent proves this finding, because DRBD promotes other old replicas without force.
+  // Only a disk marked Outdated or Inconsistent proves this finding, because DRBD promotes other old replicas
+  // without force.
   'forced-promotion': ({ stale }) =>
     Object.values(stale?.server?.replicas ?? {}).some(({ volumes }) =>
       Object.values(volumes).some(({ disk }) => disk === 'Outdated' || disk === 'Inconsistent'),
@@ -185,7 +203,8 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
   'discards-writes': ({ split, isLost, all }) =>
     split !== undefined &&
     isLost &&
-    // The resync must start before any operator command (`order`), or the operator may have discarded the data.
+    // The resync must start before any operator command (`order`), or the operator may have discarded the
+    // data.
     all('resync-started', 'order').find(({ atMs }) => atMs > split.fromMs)?.kind === 'resync-started' &&
     'DRBD discarded the writes to one server',
   'not-tied-to-data': ({ history, all }, [id = '']) => {
@@ -221,8 +240,8 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     !isBlocked &&
     'the service stopped instead of moving',
   'fails-back': ({ record: { faults }, moves, split, all }) => {
-    // Find a move back to the server that all earlier faults hit. Ignore it if an operator command (`order`) or a failure of
-    // the other server came first, because that could have caused the move.
+    // Find a move back to the server that all earlier faults hit. Ignore it if an operator command (`order`)
+    // or a failure of the other server came first, because that could have caused the move.
     const failback = moves.find(({ from, to }) => {
       const earlier = faults.filter(({ injectedMs }) => (injectedMs ?? 0) < to.fromMs);
       return (

@@ -14,7 +14,10 @@ export interface ConfirmedFinding extends Pick<KeptFinding, 'id' | 'message' | '
   place: string;
   /** E.g. `the service moved back when z2 returned`. */
   harm: string;
-  /** A command that repeats the run with the remedies of all confirmed findings. Set only on the last finding that `--set` can remedy. */
+  /**
+   * A command that repeats the run with the remedies of all confirmed findings. Set only on the last finding
+   * that `--set` can remedy.
+   */
   tryIt?: string;
 }
 
@@ -42,7 +45,10 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
   }));
 }
 
-/** Renders findings for a terminal. The "Try it" command comes last, and is not wrapped, so that it can be copied. */
+/**
+ * Renders findings for a terminal. The "Try it" command comes last, and is not wrapped, so that it can be
+ * copied.
+ */
 export function findingLines(found: readonly ConfirmedFinding[], width: number): string[] {
   const indent = ' '.repeat(Math.max(0, ...found.map(({ place }) => printable(place).length)) + 2);
   return [
@@ -54,7 +60,10 @@ export function findingLines(found: readonly ConfirmedFinding[], width: number):
   ];
 }
 
-/** Returns advice if two servers were active or one took over with old data, unless a confirmed finding already gives it. */
+/**
+ * Returns advice if two servers were active or one took over with old data, unless a confirmed finding
+ * already gives it.
+ */
 export function splitBrainAdvice(record: RunRecord): string {
   const { twin, settings } = record;
   const { split, wasFencingTried, stale } = factsOf(record);
@@ -73,7 +82,10 @@ export function splitBrainAdvice(record: RunRecord): string {
   return hasPolicy || (twin !== undefined && stale.bootedWithoutPeer) ? '' : advice.stale;
 }
 
-/** Returns true if Pacemaker regarded a paused server as fenced by SBD, although that server had not been reset. */
+/**
+ * Returns true if Pacemaker regarded a paused server as fenced by SBD, although that server had not been
+ * reset.
+ */
 const isFrozenUnderSbd = (record: RunRecord): boolean =>
   'sbd.watchdogTimeout' in record.settings &&
   record.events.some(

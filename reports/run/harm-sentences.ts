@@ -11,7 +11,10 @@ import { capitalised, shortSeconds } from '../shared/figures.ts';
 import { confirmedFindings } from './findings.ts';
 import { isOverLimit } from './stall-sentences.ts';
 
-/** Turns a clause into a sentence. Only common first words are capitalised, so that names of machines and programs keep their case. */
+/**
+ * Turns a clause into a sentence. Only common first words are capitalised, so that names of machines and
+ * programs keep their case.
+ */
 export const sentence = (clause: string): string =>
   `${clause.replace(/^(?:the|an?|both|fencing|writes|no|nothing|your|that) /, capitalised)}.`;
 
@@ -21,7 +24,10 @@ export function twoActiveSeconds(record: RunRecord): number {
   return (toMs - fromMs) / 1000;
 }
 
-/** Returns sentences about lost data, two active servers and a lost lock, with their causes if these are known. */
+/**
+ * Returns sentences about lost data, two active servers and a lost lock, with their causes if these are
+ * known.
+ */
 export function harmSentences(record: RunRecord): string[] {
   const [loss, ...details] = lossClauses(record);
   const clauses = [
@@ -106,7 +112,9 @@ function predictedHarm(record: RunRecord): string[] {
   return harms.length === 0 ? [] : [harms.join(', and ')];
 }
 
-/** Returns true if the service ended up on the wrong server, or if the stall of a failback exceeded its limit. */
+/**
+ * Returns true if the service ended up on the wrong server, or if the stall of a failback exceeded its limit.
+ */
 function wasFailbackHarmful(record: RunRecord): boolean {
   const isMisplaced = record.checks.some(
     ({ name, verdict }) => name === 'service-on-expected-node' && verdict === 'fail',

@@ -12,9 +12,15 @@ export interface PhasePart extends Pick<
   /** Counts from 1. The bar and the legend show the same number. */
   number: number;
   label: string;
-  /** Whole milliseconds; the parts add up to the stall. null if the end was not observed, in which case another part includes the time. */
+  /**
+   * Whole milliseconds; the parts add up to the stall. null if the end was not observed, in which case
+   * another part includes the time.
+   */
   ms: number | null;
-  /** Whole milliseconds from the beginning of the stall to the end of this part; null if that end was not observed. */
+  /**
+   * Whole milliseconds from the beginning of the stall to the end of this part; null if that end was not
+   * observed.
+   */
   endsAfterMs: number | null;
   /** Share of the stall, 0 to 1. */
   share: number;

@@ -10,8 +10,8 @@ import { paragraphs, screenOf, titled, wrap, type Layout } from '../shared/termi
 const maxEvents = 200;
 
 /**
- * Lists what was seen in a run, without interpreting it: the writes of each client, and what lab and the servers did. It serves for a run
- * that ended before its first window, and for one that cannot be analysed.
+ * Lists what was seen in a run, without interpreting it: the writes of each client, and what lab and the
+ * servers did. It serves for a run that ended before its first window, and for one that cannot be analysed.
  */
 export function renderPlainFacts(record: RunRecord, layout: Layout): string {
   const { width, paint } = screenOf(layout);

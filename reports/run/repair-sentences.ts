@@ -8,7 +8,10 @@ import { gapsOfRun } from '../../lab/results/clients/stalls-outside-windows.ts';
 import { loopUntilRepair } from '../../lab/results/state/loop-at-repair.ts';
 import { shortSeconds } from '../shared/figures.ts';
 
-/** Says when lab stepped in during an outage, and what its repair achieved; empty if no client was waiting for it. */
+/**
+ * Says when lab stepped in during an outage, and what its repair achieved; empty if no client was waiting for
+ * it.
+ */
 export function steppedInSentence(record: RunRecord): string {
   const blocked = stallsUntilRepair(record);
   const [longest] = blocked;
@@ -22,7 +25,10 @@ export function steppedInSentence(record: RunRecord): string {
   return `${steppedIn}; writes resumed ${shortSeconds(laterMs / 1000)} later.`;
 }
 
-/** For a window whose stall went on during lab's repair, says how much of it the cluster was on its own; otherwise empty. */
+/**
+ * For a window whose stall went on during lab's repair, says how much of it the cluster was on its own;
+ * otherwise empty.
+ */
 export function includesRepairSentence(window: Window, record: RunRecord): string {
   const stall = window.stalls.find(({ client }) => client === window.worst);
   const seconds = stall && secondsUntilRepair(record, stall);

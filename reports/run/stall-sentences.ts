@@ -12,13 +12,19 @@ import { groupBy } from '../../lab/util/group-by.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { listed, moment, shortSeconds } from '../shared/figures.ts';
 
-/** The checks that limit a stall. `stall-when-owed` does not count the time in which no server could have served safely. */
+/**
+ * The checks that limit a stall. `stall-when-owed` does not count the time in which no server could have
+ * served safely.
+ */
 export const stallChecks = ['stall-within-budget', 'stall-when-owed'];
 
 export const failedStallCheck = ({ checks }: RunRecord): boolean =>
   checks.some(({ name, verdict }) => verdict === 'fail' && stallChecks.includes(name));
 
-/** Returns the outage that a report is mainly about: the longest one that exceeded its limit, or else the longest. */
+/**
+ * Returns the outage that a report is mainly about: the longest one that exceeded its limit, or else the
+ * longest.
+ */
 export function mainOutage(record: RunRecord): Outage | undefined {
   const rank = (outage: Outage): number => Number(isOverLimit(outage, record));
   return outagesOf(record).toSorted((a, b) => rank(b) - rank(a) || b.seconds - a.seconds)[0];
@@ -42,7 +48,10 @@ export function isOverLimit(outage: Outage, record: RunRecord): boolean {
     : outage.seconds > (budgetOf(outage, record)?.seconds ?? limitOutsideWindows(record));
 }
 
-/** Returns the length of an outage. If the outage never ended, or lab had to step in, that is only a lower bound. */
+/**
+ * Returns the length of an outage. If the outage never ended, or lab had to step in, that is only a lower
+ * bound.
+ */
 export function lengthOf(outage: Outage, record: RunRecord): string {
   const untilRepair = secondsUntilRepair(record, outage);
   if (untilRepair !== undefined) return `at least ${shortSeconds(untilRepair)}`;
@@ -79,7 +88,10 @@ export function stallSentences(record: RunRecord): string[] {
   ];
 }
 
-/** Returns a clause such as ` when nfs01 is halted`. Uses the window's title if it names a machine, else an event or a time. */
+/**
+ * Returns a clause such as ` when nfs01 is halted`. Uses the window's title if it names a machine, else an
+ * event or a time.
+ */
 function whenClause(outage: Outage, previous: Outage | undefined, record: RunRecord): string {
   const { windows, trigger, startMs, isClean, causes } = outage;
   const [window] = windows;
@@ -98,7 +110,9 @@ function whenClause(outage: Outage, previous: Outage | undefined, record: RunRec
     : ` starting ${moment(startMs)} into the run`;
 }
 
-/** Returns a clause with the causes of an outage or, if none is known, with its longest phase; may be empty. */
+/**
+ * Returns a clause with the causes of an outage or, if none is known, with its longest phase; may be empty.
+ */
 function becauseClause(outage: Outage, record: RunRecord): string {
   // With other causes beside it, or in a clean outage, the failback is what `whenClause` names.
   const isFailbackTold = outage.trigger === undefined && (outage.isClean || outage.causes.length > 1);

@@ -26,7 +26,9 @@ export interface Story {
 }
 
 export interface StoryRow {
-  /** Seconds since the outage began (negative for earlier events), or since the run began if it had no outage. */
+  /**
+   * Seconds since the outage began (negative for earlier events), or since the run began if it had no outage.
+   */
   at: number;
   event: string;
   /** The timer or setting behind the event; may be empty. */
@@ -89,8 +91,8 @@ function withRepairRow(outage: Outage, record: RunRecord): StoryRow[] {
 }
 
 /**
- * Builds the rows of a story. An event that occurs three times or more gets one row with a count. Each log line is quoted only once, but a
- * command is always shown.
+ * Builds the rows of a story. An event that occurs three times or more gets one row with a count. Each log
+ * line is quoted only once, but a command is always shown.
  */
 export function rowsOf(story: readonly StoryLine[], zeroMs: number): StoryRow[] {
   const seen = new Set<string>();
@@ -144,7 +146,8 @@ export function timelineLines(rows: readonly StoryRow[], { width, paint }: Scree
     const quoteLines = quotes.flatMap((quote) => {
       const line = indent + printable(quote);
       if (wraps) return hanging(indent, quote, width);
-      // Shorten a long log line in the middle, because its end often gives the reason. Shorten a command at its end.
+      // Shorten a long log line in the middle, because its end often gives the reason. Shorten a command at
+      // its end.
       const tail = command === undefined ? line.slice(-width / 4) : '';
       return line.length > width ? `${line.slice(0, width - tail.length - 1)}…${tail}` : line;
     });
@@ -159,7 +162,10 @@ export function timelineLines(rows: readonly StoryRow[], { width, paint }: Scree
   });
 }
 
-/** One way to shorten a story. The last row, rows with quotes and needed rows are kept whatever their category. */
+/**
+ * One way to shorten a story. The last row, rows with quotes and needed rows are kept whatever their
+ * category.
+ */
 interface DetailLevel {
   omits: StoryRow['category'][];
   keepsRowsWithNotes?: boolean;
@@ -194,19 +200,28 @@ function linesAt(rows: StoryRow[], level: DetailLevel, screen: Screen): string[]
   return timelineLines(kept, screen, wraps);
 }
 
-/** Returns how many lines a story needs if routine events of a takeover (`step`) and minor events (`detail`) are omitted. */
+/**
+ * Returns how many lines a story needs if routine events of a takeover (`step`) and minor events (`detail`)
+ * are omitted.
+ */
 export const essentialHeight = ({ rows }: Story, screen: Screen): number =>
   1 + linesAt(rows, essentials, screen).length;
 
-/** The rest of a report may not push a story below this length, because its last rows often explain the harm. */
+/**
+ * The rest of a report may not push a story below this length, because its last rows often explain the harm.
+ */
 const minStoryLines = 12;
 
-/** Fits a story into about `maxLines` lines by dropping minor rows. If it is still too long, refers to `lab explain`. */
+/**
+ * Fits a story into about `maxLines` lines by dropping minor rows. If it is still too long, refers to
+ * `lab explain`.
+ */
 export function renderStory({ title, rows }: Story, maxLines: number, screen: Screen): string[] {
   const versions = detailLevels.map((level) => linesAt(rows, level, screen));
   const shortest = versions.at(-1) ?? [];
   const room = Math.max(maxLines - 1, Math.min(minStoryLines, shortest.length));
-  // If truncating the story would drop the last command, append that command, because it may be what ended the outage.
+  // If truncating the story would drop the last command, append that command, because it may be what ended
+  // the outage.
   const command = rows.findLast(({ category, quotes = [] }) => category === 'trigger' && quotes.length > 0);
   const commandLines = timelineLines(command ? [command] : [], screen, false);
   const appended = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;

@@ -37,7 +37,10 @@ import {
   verdictSentences,
 } from './verdict.ts';
 
-/** The target height of the report. With the four lines after it, that fills a screen of 30 lines. A long story may exceed it. */
+/**
+ * The target height of the report. With the four lines after it, that fills a screen of 30 lines. A long
+ * story may exceed it.
+ */
 const screenLines = 26;
 const maxDifferences = 4;
 
@@ -75,15 +78,18 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
     story === undefined
       ? [clientLines(withStallsUntilRepair(record), screen), stallLines(record, screen)]
       : storyAndExcerpts(record, story, scripts, room, screen);
-  // If a run did not pass and its report overflows the screen, drop the phase bars first, then the client table. If a stall was
-  // too long, drop the table first, because the bars explain that stall.
+  // If a run did not pass and its report overflows the screen, drop the phase bars first, then the client
+  // table. If a stall was too long, drop the table first, because the bars explain that stall.
   const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
   while (story === undefined && record.verdict !== 'pass' && isCrowded())
     middle.splice(failedStallCheck(record) ? 0 : -1, 1);
   return paragraphs([head, ...middle, differences, surprises, advice]);
 }
 
-/** Renders a story. If the run has failed, minor lines are dropped to make room for excerpts of the user's files. */
+/**
+ * Renders a story. If the run has failed, minor lines are dropped to make room for excerpts of the user's
+ * files.
+ */
 function storyAndExcerpts(
   record: RunRecord,
   story: Story,
@@ -103,7 +109,8 @@ function storyAndExcerpts(
 /** The verdict, what happened, and every check that did not pass. */
 function headLines(record: RunRecord, { width, paint }: Screen, withMessages: boolean): string[] {
   const verdict = shownVerdict(record);
-  // If the summary already explains a check, list only its name. After an infrastructure failure, leave out the name too.
+  // If the summary already explains a check, list only its name. After an infrastructure failure, leave out
+  // the name too.
   const checks = checksNotPassed(record).map((check) =>
     withMessages || record.broken !== null ? check : { ...check, isInSummary: true },
   );
@@ -198,7 +205,10 @@ function changeLines(
   ];
 }
 
-/** The phases of the longest stall, with bars. Rounds end times rather than durations, so that the figures add up. */
+/**
+ * The phases of the longest stall, with bars. Rounds end times rather than durations, so that the figures add
+ * up.
+ */
 function stallLines(record: RunRecord, { width, paint }: Screen): string[] {
   const window = worstOf(record.windows);
   if (window === undefined || (window.stallSeconds ?? 0) < 1) return [];
@@ -228,7 +238,10 @@ function stallLines(record: RunRecord, { width, paint }: Screen): string[] {
   ];
 }
 
-/** Names the setting that determines a phase's length, and the unobserved earlier phases whose time it includes. */
+/**
+ * Names the setting that determines a phase's length, and the unobserved earlier phases whose time it
+ * includes.
+ */
 function noteOf({ governedBy, includes }: PhasePart): string {
   const included = includes.length === 0 ? [] : [`includes ${listed(includes)}`];
   return [...(governedBy === undefined ? [] : [governedBy]), ...included].join('; ');

@@ -45,7 +45,10 @@ export function countVerdicts(records: readonly Judged[]): Record<Verdict, numbe
   return counts;
 }
 
-/** Sums up a run in a few sentences, starting with the worst result and its cause. Gives no figures if the test setup broke. */
+/**
+ * Sums up a run in a few sentences, starting with the worst result and its cause. Gives no figures if the
+ * test setup broke.
+ */
 export function verdictSentence(record: RunRecord): string {
   return verdictSentences(record).join(' ');
 }
@@ -101,7 +104,10 @@ const isDataSafe = (record: RunRecord): boolean => !hasLoss(record.clients) && t
 /** The checks that fail as a consequence of an outage. */
 const outageChecks = ['no-failed-operation', 'served-when-owed', 'service-returns'];
 
-/** Unless data is in danger, a summary begins with the stall if that has failed the run, or if its sentence gives the cause. */
+/**
+ * Unless data is in danger, a summary begins with the stall if that has failed the run, or if its sentence
+ * gives the cause.
+ */
 function isStallFirst(record: RunRecord): boolean {
   const main = mainOutage(record);
   const hasCause = main?.isClean === false && main.causes.length > 0;
@@ -111,11 +117,16 @@ function isStallFirst(record: RunRecord): boolean {
   return harmSentences(record).length === 0 || (isDataSafe(record) && (failedStallCheck(record) || hasCause));
 }
 
-/** Returns true for a check of the user's own client or load. The summary always includes the whole message of such a check. */
+/**
+ * Returns true for a check of the user's own client or load. The summary always includes the whole message of
+ * such a check.
+ */
 const isApplicationCheck = ({ name }: CheckResult): boolean =>
   name === 'own-client-works' || name === 'load-works';
 
-/** Returns the failed check that a summary begins with, if neither a stall nor a loss explains the verdict. */
+/**
+ * Returns the failed check that a summary begins with, if neither a stall nor a loss explains the verdict.
+ */
 function leadingCheck(record: RunRecord): CheckResult | undefined {
   if (record.broken !== null || failedStallCheck(record) || harmSentences(record).length > 0)
     return undefined;
@@ -123,7 +134,10 @@ function leadingCheck(record: RunRecord): CheckResult | undefined {
   return failed.find(({ name }) => name === 'no-failed-operation') ?? failed[0];
 }
 
-/** Returns the checks that did not pass. `isInSummary` is true if the summary already explains the result of that check. */
+/**
+ * Returns the checks that did not pass. `isInSummary` is true if the summary already explains the result of
+ * that check.
+ */
 export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary: boolean })[] {
   const explained = new Map<string | undefined, boolean>([
     ...stallChecks.map(
@@ -148,8 +162,8 @@ export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary
 const maxIncidents = 2;
 
 /**
- * Tells serious events that are not among the causes of the main outage, and fencing that the story does not show. If nothing
- * else gives a cause, the first problem of the run counts as serious, too.
+ * Tells serious events that are not among the causes of the main outage, and fencing that the story does not
+ * show. If nothing else gives a cause, the first problem of the run counts as serious, too.
  */
 function incidentSentences(record: RunRecord): string[] {
   const main = record.broken === null ? mainOutage(record) : undefined;
@@ -168,14 +182,20 @@ function incidentSentences(record: RunRecord): string[] {
   return [...distinct.values()].slice(0, maxIncidents).map(({ text }) => sentence(text));
 }
 
-/** Says for how long during a stall no server could have served safely, which is not the cluster's fault; empty if under a second. */
+/**
+ * Says for how long during a stall no server could have served safely, which is not the cluster's fault;
+ * empty if under a second.
+ */
 export function unavoidableStallSentence(window: Window, record: Pick<RunRecord, 'events'>): string {
   const stall = window.stalls.find(({ client }) => client === window.worst);
   const seconds = stall === undefined ? 0 : secondsWithoutSafeServer(historyOf(record), stall);
   return seconds < 1 ? '' : `For ${shortSeconds(seconds)} of it, no server could have served safely.`;
 }
 
-/** Returns the lines after the first one of an infrastructure failure's message, such as the last lines of a console log. */
+/**
+ * Returns the lines after the first one of an infrastructure failure's message, such as the last lines of a
+ * console log.
+ */
 export function brokenDetail(record: RunRecord): string[] {
   return (record.broken ?? '').split('\n').slice(1);
 }
@@ -185,7 +205,10 @@ export function isStallUnfinished(window: Window): boolean {
   return window.stalls.some((stall) => stall.client === window.worst && stall.open);
 }
 
-/** Says how long no client could lock a file, and why; empty unless that wait was over 1 s longer than the longest stall. */
+/**
+ * Says how long no client could lock a file, and why; empty unless that wait was over 1 s longer than the
+ * longest stall.
+ */
 export function lockWaitSentence(record: RunRecord): string {
   const wait = longestLockWait(record);
   if (wait === undefined || wait.seconds <= (worstOf(record.windows)?.stallSeconds ?? 0) + 1) return '';

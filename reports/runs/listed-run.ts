@@ -50,7 +50,10 @@ export function stallsOf(record: RunRecord): { where: string; stallSeconds: numb
   return [...inside, ...outside];
 }
 
-/** Returns true for the window of lab's repair if its stall, cut off where lab stepped in, is that of the window before. */
+/**
+ * Returns true for the window of lab's repair if its stall, cut off where lab stepped in, is that of the
+ * window before.
+ */
 function onlyContinuesStall({ name, stalls, worst, startMs }: Window): boolean {
   const stall = stalls.find(({ client }) => client === worst);
   return name === repairWindow && stall?.open === true && stall.endMs < startMs + 1000;

@@ -27,7 +27,10 @@ export interface LogAxis {
   position(value: number): number;
 }
 
-/** Returns an axis that covers the given latencies (in ms). It starts at 0.1 ms or above, and spans at least two decades. */
+/**
+ * Returns an axis that covers the given latencies (in ms). It starts at 0.1 ms or above, and spans at least
+ * two decades.
+ */
 export function logAxis(values: readonly number[]): LogAxis {
   const exponents = (values.length === 0 ? [1, 100] : values).map((ms) => Math.log10(Math.max(ms, 0.1)));
   const first = Math.max(-1, Math.floor(exponents.reduce((a, b) => Math.min(a, b))));

@@ -27,8 +27,8 @@ export function csvOf<Item>(columns: readonly Column<Item>[], items: readonly It
 }
 
 /**
- * Escapes a field. Text that a spreadsheet could read as a formula gets a leading apostrophe (OWASP, CSV Injection). Control
- * characters other than line breaks and tabs become `�`.
+ * Escapes a field. Text that a spreadsheet could read as a formula gets a leading apostrophe (OWASP, CSV
+ * Injection). Control characters other than line breaks and tabs become `�`.
  */
 export function field(value: Value): string {
   if (value === null) return '';

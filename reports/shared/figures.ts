@@ -27,7 +27,10 @@ export function latency(ms: number): string {
   return `${ms < 9.95 ? ms.toFixed(1) : ms.toFixed(0)} ms`;
 }
 
-/** Formats a time since the start of the run: `0:05.031`, `12:00.000`. Times before the start get a minus sign. */
+/**
+ * Formats a time since the start of the run: `0:05.031`, `12:00.000`. Times before the start get a minus
+ * sign.
+ */
 export function moment(ms: number): string {
   const total = Math.round(Math.abs(ms));
   const minutes = Math.floor(total / 60_000);

@@ -1,7 +1,7 @@
 /**
- * The page's style sheet. Colours are variables; the dark theme applies only to screens, so print is always light. Phase colours are Paul
- * Tol's "light" scheme (personal.sron.nl/~pault), which suits dark text and is safe for the colour-blind. Every phase also shows its
- * number.
+ * The page's style sheet. Colours are variables; the dark theme applies only to screens, so print is always
+ * light. Phase colours are Paul Tol's "light" scheme (personal.sron.nl/~pault), which suits dark text and is
+ * safe for the colour-blind. Every phase also shows its number.
  */
 export const style = `
 :root{color-scheme:light;--page:#fbfbfa;--card:#fff;--ink:#1b1f24;--soft:#5a636e;--line:#dfe2e6;--strong:#868f99;

@@ -8,7 +8,10 @@ export interface Html {
 /** A value in a template. Text is escaped; null, undefined and false are left out. */
 export type Content = Html | string | number | null | undefined | false | readonly Content[];
 
-/** A template tag for markup. Every value is escaped unless it is markup itself. Attribute values must be quoted in the template. */
+/**
+ * A template tag for markup. Every value is escaped unless it is markup itself. Attribute values must be
+ * quoted in the template.
+ */
 export function h(strings: TemplateStringsArray, ...values: readonly Content[]): Html {
   return raw(strings.map((string, i) => string + render(values[i])).join(''));
 }
@@ -22,7 +25,10 @@ export function htmlText(html: Html): string {
   return html[markup];
 }
 
-/** Returns JSON that is safe inside `<script type="application/json">`: `<`, `>`, `&` and JavaScript's line separators are escaped. */
+/**
+ * Returns JSON that is safe inside `<script type="application/json">`: `<`, `>`, `&` and JavaScript's line
+ * separators are escaped.
+ */
 export function inlineJson(value: unknown): Html {
   return raw(JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, jsonEscape));
 }
@@ -48,7 +54,9 @@ const entities: Readonly<Record<string, string>> = {
   '`': '&#96;',
 };
 
-/** Escapes text for content and quoted attributes. Control characters and bidirectional controls become `�`. */
+/**
+ * Escapes text for content and quoted attributes. Control characters and bidirectional controls become `�`.
+ */
 function escape(text: string): string {
   return text
     .replace(/(?![\n\t])\p{Cc}|\p{Bidi_Control}/gu, '\ufffd')

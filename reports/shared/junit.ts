@@ -22,8 +22,9 @@ export type Problem =
   | { kind: 'skipped'; text: string };
 
 /**
- * Renders JUnit XML. Uses only what Jenkins (junit-4 to junit-10 of its xunit plugin) and GitLab both accept: no attributes on `skipped`,
- * and no properties on a test case. Details go into the element's text, because GitLab does not show `message`.
+ * Renders JUnit XML. Uses only what Jenkins (junit-4 to junit-10 of its xunit plugin) and GitLab both accept:
+ * no attributes on `skipped`, and no properties on a test case. Details go into the element's text, because
+ * GitLab does not show `message`.
  */
 export function renderJunit(overall: Timed, suites: readonly TestSuite[]): string {
   const cases = suites.flatMap((suite) => suite.cases);
@@ -31,13 +32,19 @@ export function renderJunit(overall: Timed, suites: readonly TestSuite[]): strin
   return `<?xml version="1.0" encoding="UTF-8"?>\n${root.join('\n')}\n`;
 }
 
-/** Returns a suite with one error. Without it, a report from which runs are missing would look as if everything had passed. */
+/**
+ * Returns a suite with one error. Without it, a report from which runs are missing would look as if
+ * everything had passed.
+ */
 export function incompleteSuite(text: string): TestSuite {
   const problem: Problem = { kind: 'error', type: 'incomplete', message: text, text };
   return { name: 'lab', time: 0, cases: [{ name: 'all runs finished', classname: 'lab', time: 0, problem }] };
 }
 
-/** Inserts a space into `[[`, because GitLab would attach a file for `[[ATTACHMENT|file]]` in the output of a test. */
+/**
+ * Inserts a space into `[[`, because GitLab would attach a file for `[[ATTACHMENT|file]]` in the output of a
+ * test.
+ */
 export function withoutAttachments(text: string): string {
   return text.replaceAll('[[', '[ [');
 }

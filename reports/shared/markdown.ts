@@ -6,8 +6,9 @@ export function tableLine(cells: readonly string[]): string {
 }
 
 /**
- * Escapes untrusted text so that it stays plain text. Markdown punctuation gets a backslash; angle brackets and `&` become entities. A
- * zero-width space breaks what GitHub would turn into links: `@name`, `#12`, `www.`, `http://`.
+ * Escapes untrusted text so that it stays plain text. Markdown punctuation gets a backslash; angle brackets
+ * and `&` become entities. A zero-width space breaks what GitHub would turn into links: `@name`, `#12`,
+ * `www.`, `http://`.
  */
 export function escapeMarkdown(text: string): string {
   return printable(text)

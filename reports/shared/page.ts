@@ -4,8 +4,9 @@ import type { RunRecord, Verdict } from '../../lab/results/record.ts';
 import { verdictSigns } from './figures.ts';
 
 /**
- * Renders a self-contained page. Its security policy blocks external resources and, unless `hasScript` is set, all scripts.
- * With `hasScript`, every inline script is allowed, so only escaping keeps text from a guest from running.
+ * Renders a self-contained page. Its security policy blocks external resources and, unless `hasScript` is
+ * set, all scripts. With `hasScript`, every inline script is allowed, so only escaping keeps text from a
+ * guest from running.
  */
 export function renderPage(title: string, body: Html, { ownStyle = '', hasScript = false } = {}): string {
   const scripts = hasScript ? "script-src 'unsafe-inline'; img-src data:; " : '';
@@ -66,7 +67,9 @@ export function verdictBadge(verdict: Verdict): Html {
   return badge(verdict, { word: verdict, sign: verdictSigns[verdict] });
 }
 
-/** Returns a URL that starts with `./`, so that a browser cannot mistake a file name for a scheme or a host. */
+/**
+ * Returns a URL that starts with `./`, so that a browser cannot mistake a file name for a scheme or a host.
+ */
 export function relativeUrl(path: string): string {
   return `./${path.split('/').map(encodeURIComponent).join('/')}`;
 }
@@ -84,7 +87,10 @@ export function wallTime(iso: string): string {
   return iso.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z$/, '$1 $2 UTC');
 }
 
-/** The size of the viewBox of a chart. The drawing is stretched to fit the page, while strokes and dots keep their size. */
+/**
+ * The size of the viewBox of a chart. The drawing is stretched to fit the page, while strokes and dots keep
+ * their size.
+ */
 export const chartWidth = 1000;
 export const chartHeight = 100;
 

@@ -56,7 +56,10 @@ function withNoBreakSpaces(text: string): string {
     .replace(/(--(?:set|stack)) (?=\S)/g, `$1${noBreakSpace}`);
 }
 
-/** Wraps a text with a hanging indent: the first line starts with `lead`, and the other lines are indented by its length. */
+/**
+ * Wraps a text with a hanging indent: the first line starts with `lead`, and the other lines are indented by
+ * its length.
+ */
 export function hanging(lead: string, text: string, width: number): string[] {
   const indent = ' '.repeat(lead.length);
   return wrap(text, Math.max(20, width - lead.length)).map((line, i) => (i === 0 ? lead : indent) + line);
@@ -72,7 +75,10 @@ export function packed(parts: readonly string[], width: number): string[] {
   return lines;
 }
 
-/** Aligns rows in columns, two spaces apart. The first column is left-aligned, and the others are right-aligned. */
+/**
+ * Aligns rows in columns, two spaces apart. The first column is left-aligned, and the others are
+ * right-aligned.
+ */
 export function aligned(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map((row) => row.map(printable));
   const widths = (cells[0] ?? []).map((_, i) => Math.max(...cells.map((row) => (row[i] ?? '').length)));

@@ -74,7 +74,10 @@ interface Point {
   x: number;
 }
 
-/** Plots runs, medians and predictions against one setting, with a chart for each combination of the other settings. */
+/**
+ * Plots runs, medians and predictions against one setting, with a chart for each combination of the other
+ * settings.
+ */
 function sweepCharts(sweep: Sweep, window: string): Html[] {
   const axis =
     sweep.axes.find(({ values }) => values.every((value) => typeof value === 'number')) ?? sweep.axes[0];

@@ -37,7 +37,10 @@ export interface SweptCell {
 
 export interface SweptWindow {
   name: string;
-  /** The stall of each run that passed or failed. `open`: it had not ended. `standing`: how it compares with the prediction. */
+  /**
+   * The stall of each run that passed or failed. `open`: it had not ended. `standing`: how it compares with
+   * the prediction.
+   */
   measured: { id: string; seconds: number; open: boolean; verdict: Verdict; standing: Standing }[];
   distribution: Distribution | null;
   /** The stall predicted for the first run of the combination. */
@@ -138,7 +141,9 @@ function settingOf({ settings }: RunRecord, name: string): Value {
 
 const unitFactors: Record<string, number> = { ms: 0.001, m: 60, min: 60, h: 3600, M: 1024, G: 1024 ** 2 };
 
-/** Sorts numbers, times such as 500ms and sizes such as 1G by their amount, and other values alphabetically. */
+/**
+ * Sorts numbers, times such as 500ms and sizes such as 1G by their amount, and other values alphabetically.
+ */
 function ascending(a: Value, b: Value): number {
   const amount = (text: string): number => parseFloat(text) * (unitFactors[text.replace(/^[\d.]+/, '')] ?? 1);
   return amount(String(a)) - amount(String(b)) || String(a).localeCompare(String(b), 'en');

@@ -39,7 +39,10 @@ function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string
   return [paint('bold', printable(name)), paint('dim', headLine), ...lines];
 }
 
-/** Returns the cells for median, worst, spread, minimum, prediction and range. `none` marks a missing figure; `to` joins a range. */
+/**
+ * Returns the cells for median, worst, spread, minimum, prediction and range. `none` marks a missing figure;
+ * `to` joins a range.
+ */
 export function figureCells(
   window: SweptWindow | undefined,
   { none, to }: { none: string; to: string },

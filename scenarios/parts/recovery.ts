@@ -34,14 +34,19 @@ export async function outlastDetection(stage: Stage, cut: Fault, server: string)
   await stage.clientsWrite();
 }
 
-/** Runs an operator's command that moves the service to a server, and waits until the clients have followed. */
+/**
+ * Runs an operator's command that moves the service to a server, and waits until the clients have followed.
+ */
 export async function moveService(stage: Stage, command: OperatorCommand, to: string): Promise<void> {
   await stage.runCommand(command);
   await stage.serviceOn(to);
   await writersRecover(stage);
 }
 
-/** Heals the server that was active, and measures the stall that its return causes, including the failback if there is one. */
+/**
+ * Heals the server that was active, and measures the stall that its return causes, including the failback if
+ * there is one.
+ */
 export async function serverReturns(
   stage: Stage,
   fault: Fault,
@@ -58,7 +63,9 @@ export async function serverReturns(
   });
 }
 
-/** Heals a server that may still believe it is active, and measures the stall until only one server is active. */
+/**
+ * Heals a server that may still believe it is active, and measures the stall until only one server is active.
+ */
 export async function serverResumes(
   stage: Stage,
   faults: Fault | Fault[],
@@ -74,7 +81,10 @@ export async function serverResumes(
   });
 }
 
-/** Heals a cut on the node `on`, and measures the stall until the cluster settles. `server` was active before the cut. */
+/**
+ * Heals a cut on the node `on`, and measures the stall until the cluster settles. `server` was active before
+ * the cut.
+ */
 export async function networkReturns(stage: Stage, cut: Fault, server: string, on = server): Promise<void> {
   await stage.window(
     { name: 'return', title: 'the network works again', from: server, cause: 'none' },
@@ -89,7 +99,10 @@ export async function networkReturns(stage: Stage, cut: Fault, server: string, o
 
 type WindowLabel = Pick<ServiceStays, 'name' | 'title'>;
 
-/** Returns how long writes can wait for a lost standby: until DRBD has dropped the connection and the standby is fenced. */
+/**
+ * Returns how long writes can wait for a lost standby: until DRBD has dropped the connection and the standby
+ * is fenced.
+ */
 function withoutStandbyMs(stage: Stage, standby: string): number {
   const { replication, fenceLevels } = stage.faultTargets();
   return Math.max(replication.silenceMs, stage.detectionMs) + (fenceLevels?.(standby)[0]?.waitMs ?? 0);
@@ -101,7 +114,10 @@ function mayWaitForFencing(stage: Stage): boolean {
   return (targets.replication.waitsForFencing ?? targets.fences) && hasReplicas(targets);
 }
 
-/** Returns the window options for losing the standby: no takeover, but writes block until the active server gives up on it. */
+/**
+ * Returns the window options for losing the standby: no takeover, but writes block until the active server
+ * gives up on it.
+ */
 export function standbyLossOutage(
   stage: Stage,
   standby: string,
@@ -109,7 +125,10 @@ export function standbyLossOutage(
   return { cause: 'none', outageMs: withoutStandbyMs(stage, standby), outageEnds: 'replication-lost' };
 }
 
-/** Breaks the standby or its replication, and measures the stall until the active server gives up on the standby. */
+/**
+ * Breaks the standby or its replication, and measures the stall until the active server gives up on the
+ * standby.
+ */
 export async function loseReplica(
   stage: Stage,
   fault: Fault,
@@ -143,7 +162,10 @@ export async function resyncReplica(
   });
 }
 
-/** Heals the disk of a server, and has DRBD use it again. A server that has booted meanwhile reattaches the disk itself. */
+/**
+ * Heals the disk of a server, and has DRBD use it again. A server that has booted meanwhile reattaches the
+ * disk itself.
+ */
 export async function repairDisk(stage: Stage, fault: Fault, node: string): Promise<void> {
   const { replication, clearFailures } = stage.faultTargets();
   await stage.heal(fault, node);
@@ -161,7 +183,10 @@ interface TemporaryFault {
   window: Pick<ServiceStays, 'name' | 'title' | 'outageMs' | 'minOutageMs'>;
 }
 
-/** Returns the `run` of a scenario that injects a fault on the active server for a while, and expects the service to stay there. */
+/**
+ * Returns the `run` of a scenario that injects a fault on the active server for a while, and expects the
+ * service to stay there.
+ */
 export function duringFault(faultOf: (server: string, stage: Stage) => TemporaryFault): Steps {
   return async (stage, server) => {
     const { fault, forMs, window } = faultOf(server, stage);
@@ -176,7 +201,10 @@ export function duringFault(faultOf: (server: string, stage: Stage) => Temporary
   };
 }
 
-/** Blocks writes to a standby that still answers heartbeats. Clients should wait no longer than for a dead standby. */
+/**
+ * Blocks writes to a standby that still answers heartbeats. Clients should wait no longer than for a dead
+ * standby.
+ */
 export async function blockWritesToStandby(
   stage: Stage,
   server: string,
@@ -196,7 +224,10 @@ export async function blockWritesToStandby(
   await stage.serviceOn(server);
 }
 
-/** Breaks every NIC that connects the active server to its clients, and heals them once the other server has taken over. */
+/**
+ * Breaks every NIC that connects the active server to its clients, and heals them once the other server has
+ * taken over.
+ */
 export function cutOffFromClients(fault: (nic: string) => Fault, symptom: string): Steps {
   return async (stage, victim) => {
     const nicFaults = stage.nicsOf(victim, stage.faultTargets().networks.service).map((nic) => fault(nic));

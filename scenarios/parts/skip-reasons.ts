@@ -3,13 +3,17 @@ import type { Scenario } from '../../lab/scenario.ts';
 
 type Cluster = Parameters<NonNullable<Scenario['unsuited']>>[0];
 
-/** Builds a scenario's `unsuited` function, which returns why the scenario is skipped on a cluster, or undefined to run it. */
+/**
+ * Builds a scenario's `unsuited` function, which returns why the scenario is skipped on a cluster, or
+ * undefined to run it.
+ */
 export function skippedWhere(
   reason: (targets: FaultTargets, cluster: Cluster) => string | undefined,
 ): NonNullable<Scenario['unsuited']> {
   return (cluster) => {
     const { stack, edition, settings } = cluster;
-    // `anatomy` returns the networks, daemons and disks that faults can act on. Without them, the scenario is always skipped.
+    // `anatomy` returns the networks, daemons and disks that faults can act on. Without them, the scenario is
+    // always skipped.
     const faultTargets = stack.anatomy(edition, settings);
     return faultTargets === undefined ? noFaultTargetsMessage(stack, edition) : reason(faultTargets, cluster);
   };
@@ -31,7 +35,10 @@ export const skipIfNoReplicas = skippedWhere((targets) =>
       : 'it has a shared disk instead of replicas',
 );
 
-/** Skips clusters without replicas, and those whose clients write nothing. For scenarios that test the data or a disk. */
+/**
+ * Skips clusters without replicas, and those whose clients write nothing. For scenarios that test the data or
+ * a disk.
+ */
 export function skipIfNoReplicatedWrites(cluster: Cluster): string | undefined {
   const onlyConnects = (): boolean => cluster.stack.workload(cluster.settings).kind === 'connect';
   return skipIfNoReplicas(cluster) ?? (onlyConnects() ? 'its clients write nothing' : undefined);

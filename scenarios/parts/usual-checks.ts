@@ -28,13 +28,19 @@ export const checksWithoutFault: readonly Check[] = [
 /** The checks for a scenario that injects faults. They also verify that each fault took effect. */
 export const usualChecks: readonly Check[] = [faultsProven, ...checksWithoutFault];
 
-/** The steps of a scenario. `active` is the server that holds the service when they begin, and `standby` is its peer. */
+/**
+ * The steps of a scenario. `active` is the server that holds the service when they begin, and `standby` is
+ * its peer.
+ */
 export type Steps = (stage: Stage, active: string, standby: string) => Promise<void>;
 
 type Definition = Omit<Scenario, 'run' | 'needs' | 'checks'> &
   Partial<Omit<Scenario, 'run'>> & { run: Steps };
 
-/** Returns a scenario that watches the healthy cluster for 3 s before its steps. By default, it has the usual checks and no `needs`. */
+/**
+ * Returns a scenario that watches the healthy cluster for 3 s before its steps. By default, it has the usual
+ * checks and no `needs`.
+ */
 export function usualScenario({ run, ...definition }: Definition): Scenario {
   return {
     needs: [],

@@ -22,7 +22,10 @@ const timesOf = ({ events }: RunRecord, start: string, node: string) =>
     .filter((each) => each.kind === 'order' && each.text.startsWith(start) && each.node === node)
     .map(({ atMs }) => atMs);
 
-/** The known answer, which takes nothing from a read-back: the writes that were acknowledged while a disk forgot them. */
+/**
+ * The known answer, which takes nothing from a read-back: the writes that were acknowledged while a disk
+ * forgot them.
+ */
 function forgotten(record: RunRecord, { samples }: ClientResult, node: string): number[][] {
   const rollbacks = timesOf(record, 'roll back', node);
   return timesOf(record, 'forget writes', node).map((fromMs, n) =>

@@ -10,7 +10,10 @@ const folder = '/var/tmp/lab-contract-replica';
 const image = `${folder}/died.img`;
 const written = 'acknowledged\n';
 
-/** An image as a server leaves it that loses its power right after an acknowledgement: the file is in the journal alone. */
+/**
+ * An image as a server leaves it that loses its power right after an acknowledgement: the file is in the
+ * journal alone.
+ */
 const dieWriting = [
   'set -e',
   `mkdir -p ${folder}/mounted`,

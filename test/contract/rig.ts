@@ -22,7 +22,8 @@ if (given !== undefined && !existsSync(given)) mkdirSync(given, { mode: 0o700 })
 mkdirSync(join(folder, 'run'), { recursive: true, mode: 0o700 });
 usePrivateRuntime(join(folder, 'run'));
 
-// A pending timer would hold the lab's clock to the pace of the host. Mocha's still rings, but no longer counts as pending.
+// A pending timer would hold the lab's clock to the pace of the host. Mocha's still rings, but no longer
+// counts as pending.
 const { resetTimeout } = Mocha.Runnable.prototype as { resetTimeout: () => void };
 Mocha.Runnable.prototype.resetTimeout = function (this: { timer?: NodeJS.Timeout }) {
   resetTimeout.call(this);

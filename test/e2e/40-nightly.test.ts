@@ -44,7 +44,8 @@ describe('a night on real machines', () => {
     const { judgement } = JSON.parse(outcome.stdout) as {
       judgement: { verdict: string; sentence: string };
     };
-    // A host that is too busy to measure on leaves a night incomplete; it is no pass then, and no regression. One run is enough.
+    // A host that is too busy to measure on leaves a night incomplete; it is no pass then, and no regression.
+    // One run is enough.
     const whole = measured.length > 0;
     expect([judgement.verdict, outcome.status], judgement.sentence).to.deep.equal(
       whole ? ['first-night', 0] : ['incomplete', 2],

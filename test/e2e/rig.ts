@@ -7,7 +7,10 @@ import { privateRuntimeIn } from '../private-runtime.ts';
 
 const packageFolder = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
-/** Where the tests' lab lives, apart from every other lab of this user. Images and base machines come from the common cache. */
+/**
+ * Where the tests' lab lives, apart from every other lab of this user. Images and base machines come from the
+ * common cache.
+ */
 export const workFolder = mkdtempSync(join(tmpdir(), 'lab-e2e-'));
 export const runtimeFolder = privateRuntimeIn(workFolder);
 // Otherwise `lab down --all` would stop the developer's own Vagrant labs.
@@ -43,7 +46,8 @@ export async function labFed(input: string, ...args: string[]): Promise<Outcome>
 }
 
 /**
- * Starts the real command and, once its standard error matches, does something to it or beside it; then waits for its end.
+ * Starts the real command and, once its standard error matches, does something to it or beside it; then waits
+ * for its end.
  * @throws Error when it ended without ever matching
  */
 export async function labWhen<T>(

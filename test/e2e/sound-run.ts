@@ -5,13 +5,19 @@ import { lab, type Outcome } from './rig.ts';
 export interface SoundRun {
   record: RunRecord;
   outcome: Outcome;
-  /** The host was too busy with other things for its figures to mean anything; what must never happen, must not even then. */
+  /**
+   * The host was too busy with other things for its figures to mean anything; what must never happen, must
+   * not even then.
+   */
   starved: boolean;
 }
 
 const attempts = 3;
 
-/** Runs a scenario on a stack and keeps the lab; again, twice at most, while the host is too busy for its figures. */
+/**
+ * Runs a scenario on a stack and keeps the lab; again, twice at most, while the host is too busy for its
+ * figures.
+ */
 export async function soundRun(
   scenario: string,
   stack: string,

@@ -44,7 +44,8 @@ export const healthy = [
 ];
 
 /**
- * Pacemaker on nfs02 starts an export and the address, the monitor of the export fails, and both are stopped again.
+ * Pacemaker on nfs02 starts an export and the address, the monitor of the export fails, and both are stopped
+ * again.
  * @param options.withAddress false for a resource that the service does not need
  */
 export function restarts(

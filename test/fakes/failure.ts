@@ -8,7 +8,10 @@ export async function failureOf(work: Promise<unknown>): Promise<Error> {
   throw new Error('it was expected to fail');
 }
 
-/** Looks every few milliseconds until it holds. @throws Error after eight seconds, before mocha gives the test up */
+/**
+ * Looks every few milliseconds until it holds.
+ * @throws Error after eight seconds, before mocha gives the test up
+ */
 export async function eventually(what: string, holds: () => boolean): Promise<void> {
   const deadline = performance.now() + 8000;
   while (!holds()) {

@@ -11,7 +11,9 @@ export interface Pty {
   close(): void;
 }
 
-/** Opens one by ioctl_tty(2) (TIOCSPTLCK, TIOCGPTN), then copies between it and its standard input and output. */
+/**
+ * Opens one by ioctl_tty(2) (TIOCSPTLCK, TIOCGPTN), then copies between it and its standard input and output.
+ */
 const program = `
 use strict; use warnings; use Fcntl;
 sysopen my $master, '/dev/ptmx', O_RDWR | O_NOCTTY or die "ptmx: $!";

@@ -14,10 +14,16 @@ export const examples = [
 export const folderOf = (name: string) =>
   fileURLToPath(new URL(`../fixtures/clusters/${name}`, import.meta.url));
 
-/** What drbdadm, crmsh and pcs say about an example. `test/own-clusters/15-recorded-tools.test.ts` keeps it current. */
+/**
+ * What drbdadm, crmsh and pcs say about an example. `test/own-clusters/15-recorded-tools.test.ts` keeps it
+ * current.
+ */
 export const answersOf = (name: string) => new URL(`../golden/tool-answers/${name}.json`, import.meta.url);
 
-/** Reads an example without the image that has the tools. @param edit changes the files that `lab` reads itself, such as ha.cf */
+/**
+ * Reads an example without the image that has the tools.
+ * @param edit changes the files that `lab` reads itself, such as ha.cf
+ */
 export async function exampleCluster(
   name: (typeof examples)[number],
   edit = (text: string) => text,

@@ -32,7 +32,10 @@ export function writeExchanges(name: string, exchanges: readonly Exchange[]): vo
   writeFileSync(fileOf(name), brotliCompressSync(JSON.stringify(exchanges), { params }));
 }
 
-/** Asks the real tools. The times in Corosync's log are removed, so that the same request always has the same answer. */
+/**
+ * Asks the real tools. The times in Corosync's log are removed, so that the same request always has the same
+ * answer.
+ */
 export const askRealTools: Tools = async (program, request) => {
   const { signal } = new AbortController();
   const tools = toolsIn(await ensureTools(silent, signal), signal);

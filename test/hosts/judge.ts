@@ -1,8 +1,8 @@
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 
 /**
- * Returns what is wrong with a run, if anything. A host that is too busy to measure makes its verdict unknown, but this test is
- * about compatibility.
+ * Returns what is wrong with a run, if anything. A host that is too busy to measure makes its verdict
+ * unknown, but this test is about compatibility.
  */
 export function problemOf({
   broken,

@@ -1,7 +1,8 @@
-// `npm run test:hosts`: runs the first command of README.md on Debian 12, Debian 13 and sid, each with its own QEMU and Node,
-// then starts every stack there. `-- sid` chooses a system; `--quick` leaves out the other stacks. Each system is a folder that
-// is entered in mount and process namespaces of its own, with which all that was started ends. Status 69 and "not available"
-// mean that this host cannot run the test, which does not count as a pass.
+// `npm run test:hosts`: runs the first command of README.md on Debian 12, Debian 13 and sid, each with its
+// own QEMU and Node, then starts every stack there. `-- sid` chooses a system; `--quick` leaves out the other
+// stacks. Each system is a folder that is entered in mount and process namespaces of its own, with which all
+// that was started ends. Status 69 and "not available" mean that this host cannot run the test, which does
+// not count as a pass.
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { messageOf } from '../../lab/util/errors.ts';

@@ -15,7 +15,9 @@ export const places = {
 export interface System {
   suite: string;
   packages: string;
-  /** Debian 12 has an older Node than lab needs, so it gets that of this host, with the library that it needs. */
+  /**
+   * Debian 12 has an older Node than lab needs, so it gets that of this host, with the library that it needs.
+   */
   copiesNode?: boolean;
 }
 

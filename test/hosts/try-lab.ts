@@ -64,8 +64,8 @@ async function onlySummary(results: string): Promise<RunSummary> {
 }
 
 /**
- * Keeps what QEMU prints, which lab shows only if QEMU does not start, and makes it refuse deprecated commands at its monitor.
- * In virtual time, QEMU cannot be a script.
+ * Keeps what QEMU prints, which lab shows only if QEMU does not start, and makes it refuse deprecated
+ * commands at its monitor. In virtual time, QEMU cannot be a script.
  */
 async function watchQemu(root: string): Promise<void> {
   await writeFile(join(root, 'qemu.log'), '');

@@ -10,7 +10,10 @@ import { lab, processesLeft, removeWorkFolder, startLab, workFolder } from '../e
 const stack = 'heartbeat-sarge';
 const cluster = join(workFolder, '.lab', stack);
 
-/** Runs lab as a user outside the group kvm would: in its own mount namespace, /dev/kvm is a file that it may not open. */
+/**
+ * Runs lab as a user outside the group kvm would: in its own mount namespace, /dev/kvm is a file that it may
+ * not open.
+ */
 function labWithoutKvm(...args: string[]) {
   const closed = join(workFolder, 'closed');
   if (!existsSync(closed)) writeFileSync(closed, '', { mode: 0 });

@@ -202,7 +202,8 @@ describe('rules that guests keep', () => {
     await network.addRule(rule({ kind: 'rate', bytesPerSecond: 10_000, queueBytes: 5000 }, nfs01ToSv01));
     const { sent, received } = await ping('sv01', 'nfs01', '-q -c 40 -i 0.002 -s 958 -W 3');
     expect(sent).to.equal(40);
-    // Frames of 1000 bytes: 3200 pass at once (tbf's burst is two frames and some), 5000 wait, the rate adds some.
+    // Frames of 1000 bytes: 3200 pass at once (tbf's burst is two frames and some), 5000 wait, the rate adds
+    // some.
     expect(received).to.be.within(6, 14);
   });
 

@@ -186,7 +186,8 @@ export async function startRig(): Promise<Rig> {
       ]);
       await switchMachine.exec(`ip link set port${at} master br0 up`);
       await namespaceMachine(name, node.pid).exec(
-        // Frames that are not part of a test would be counted; offloads of a veth hand whole trains of frames over as one.
+        // Frames that are not part of a test would be counted; offloads of a veth hand whole trains of frames
+        // over as one.
         `echo 1 > /proc/sys/net/ipv6/conf/eth1/disable_ipv6; echo 0 > /proc/sys/net/ipv4/icmp_echo_ignore_broadcasts
          ip address add ${addressAt(at)} brd + dev eth1 && ip link set eth1 gso_max_segs 1 && ip link set eth1 up`,
       );

@@ -13,7 +13,10 @@ import { runLab } from '../unit/cli/run-lab.ts';
 
 export type Files = Record<string, string>;
 
-/** Holds the folders of `folderWith`. Unit tests use this file too, so it must not load e2e/rig.ts, which changes the environment. */
+/**
+ * Holds the folders of `folderWith`. Unit tests use this file too, so it must not load e2e/rig.ts, which
+ * changes the environment.
+ */
 const workFolder = mkdtempSync(join(tmpdir(), 'lab-e2e-clusters-'));
 process.on('exit', () => {
   if (process.env['LAB_TEST_KEEP'] === undefined) rmSync(workFolder, { recursive: true, force: true });

@@ -4,12 +4,18 @@ import { hardHalt } from '../../scenarios/hard-halt.ts';
 import { lab, processesLeft, runtimeFilesLeft } from '../e2e/rig.ts';
 import { expectVerdict, soundRun } from '../e2e/sound-run.ts';
 
-/** Checks that a stack fails in hard-halt: its soft mount gives up, and its article configures no `nfs_ip`, so locks are lost. */
+/**
+ * Checks that a stack fails in hard-halt: its soft mount gives up, and its article configures no `nfs_ip`, so
+ * locks are lost.
+ */
 export const failedChecks: Readonly<Record<string, readonly string[]>> = {
   'pacemaker-centos7': ['no-failed-operation', 'locks-kept'],
 };
 
-/** Checks that the stall is explained, beginning with its detection. @param phases those that must have been seen, in this order */
+/**
+ * Checks that the stall is explained, beginning with its detection.
+ * @param phases those that must have been seen, in this order
+ */
 export function expectPhasesToAddUp(record: RunRecord, phases: readonly string[] = []): void {
   expect(record.stallSeconds).to.be.greaterThan(1);
   const total = record.phases.reduce((sum, phase) => sum + Math.round((phase.seconds ?? 0) * 1000), 0);

@@ -1,6 +1,7 @@
 /**
- * The clusters in test/fixtures/clusters that together run everything in provisioners/twin/real-agents.ts. They are not models for
- * a real cluster. Each has at most one web server and one iSCSI target, because these share a port.
+ * The clusters in test/fixtures/clusters that together run everything in provisioners/twin/real-agents.ts.
+ * They are not models for a real cluster. Each has at most one web server and one iSCSI target, because these
+ * share a port.
  */
 export const coveringClusters = ['all-heartbeat', 'all-keepalived', 'all-lio', 'all-lvm', 'all-tgt'];
 

@@ -4,7 +4,10 @@ import { example } from '../own-clusters/files.ts';
 import { runOnTwin } from '../own-clusters/twin-run.ts';
 import { coveringClusters } from './clusters.ts';
 
-/** These checks show that the service moved with its data. Others, such as locks-kept, judge the design of the cluster. */
+/**
+ * These checks show that the service moved with its data. Others, such as locks-kept, judge the design of the
+ * cluster.
+ */
 const requiredChecks = ['service-on-expected-node', 'no-acknowledged-write-lost', 'redundancy-restored'];
 
 for (const name of coveringClusters)

@@ -74,7 +74,8 @@ async function dryRuns(cwd: string, pieces: { shell: string; status?: number }[]
     const noting = `#!/bin/sh\nprintf '%s\\n' "$@" . >> '${folder}/calls'\necho '{"include":[]}'\nexit ${status}\n`;
     await writeFile(join(folder, 'node_modules', '.bin', 'lab'), noting, { mode: 0o755 });
     await writeFile(join(folder, 'bin', 'npm'), '#!/bin/sh\ntest "$*" = ci\n', { mode: 0o755 });
-    // Runs lab, and no command that would change this host. Like tee, it reads its input, or the writer might get SIGPIPE.
+    // Runs lab, and no command that would change this host. Like tee, it reads its input, or the writer might
+    // get SIGPIPE.
     const sudo = '#!/bin/sh\ncase "$1" in env) exec "$@" ;; tee) cat >/dev/null ;; esac\n';
     await writeFile(join(folder, 'bin', 'sudo'), sudo, { mode: 0o755 });
     await writeFile(join(folder, 'night', 'night.md'), '# a night\n');

@@ -5,7 +5,10 @@ import { format, resolveConfig } from 'prettier';
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** Checks that a page in docs/ consists of these parts, and returns it. With LAB_UPDATE_GOLDEN=1, it writes the page first. */
+/**
+ * Checks that a page in docs/ consists of these parts, and returns it. With LAB_UPDATE_GOLDEN=1, it writes
+ * the page first.
+ */
 export async function expectGeneratedPage(
   name: string,
   title: string,

@@ -1,7 +1,9 @@
 /** The files that each file imports. */
 export type ImportGraph = ReadonlyMap<string, readonly string[]>;
 
-/** Returns the static imports and re-exports of relative paths in a source file that Prettier has formatted. */
+/**
+ * Returns the static imports and re-exports of relative paths in a source file that Prettier has formatted.
+ */
 export function importsIn(source: string): { path: string; isTypeOnly: boolean }[] {
   const statements = source.matchAll(/^(?:import|export) (type )?(?:[^;'=]*? from )?'(\.[^']+)';/gm);
   return [...statements].map(([, type, path = '']) => ({ path, isTypeOnly: type !== undefined }));

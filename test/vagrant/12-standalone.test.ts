@@ -8,8 +8,8 @@ import { inVagrantFolder } from './vagrant.ts';
 import type { VagrantFolder } from './vagrant.ts';
 
 /**
- * A provider whose machines are there as soon as they are asked for, and which brings them up side by side as libvirt does;
- * each function that is called on one goes to a log, and fails if $FAIL names it.
+ * A provider whose machines are there as soon as they are asked for, and which brings them up side by side as
+ * libvirt does; each function that is called on one goes to a log, and fails if $FAIL names it.
  */
 const noMachines = `
 class NoMachines < Vagrant.plugin("2", :provider)

@@ -8,7 +8,10 @@ import { expectPass, runScenario } from './scenario.ts';
 
 const directory = (): string => join(workFolder(), '.lab', 'pacemaker-nfs');
 
-/** The calculated limit leaves 5 s for the scheduler and for the handler of DRBD, which emulated machines exceed. */
+/**
+ * The calculated limit leaves 5 s for the scheduler and for the handler of DRBD, which emulated machines
+ * exceed.
+ */
 const longer = '--max-stall=40';
 
 const fencings = ({ events }: RunRecord): string[] =>

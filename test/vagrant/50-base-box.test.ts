@@ -13,7 +13,10 @@ import { hostAddress } from './libvirt-room.ts';
 import { expectPass, runScenario } from './scenario.ts';
 import { standaloneCluster, writingThrough } from './standalone-cluster.ts';
 
-/** The image comes from 127.0.0.1. Machines cannot reach that, so the packages come from another address of this host. */
+/**
+ * The image comes from 127.0.0.1. Machines cannot reach that, so the packages come from another address of
+ * this host.
+ */
 async function withDebian(platform: Platform, work: (cloudImage: string, packages: string) => Promise<void>) {
   const folder = await debianServer(platform);
   const [images, packages] = [await serveFolder(folder), await serveFolder(folder, hostAddress)];

@@ -16,8 +16,8 @@ const folder = join(cacheFolder(process.env), 'test-cloud-images');
 const timeoutMs = 30 * 60_000;
 
 /**
- * Returns a folder that is laid out like Debian's servers: `cloud/` has an image like Debian's, `debian/` the packages of all stacks.
- * The first call builds it, and needs Debian's packages.
+ * Returns a folder that is laid out like Debian's servers: `cloud/` has an image like Debian's, `debian/` the
+ * packages of all stacks. The first call builds it, and needs Debian's packages.
  */
 export async function debianServer({ name, image }: Platform): Promise<string> {
   const { suite = '', packages = [] } = image ?? {};

@@ -5,7 +5,10 @@ import { execaSync } from 'execa';
 import { execa } from 'execa';
 import { waitFor } from '../../lab/util/time/wait.ts';
 
-/** Settings of a libvirt that runs as root in a container: nothing there separates it from its guests but the test's namespaces. */
+/**
+ * Settings of a libvirt that runs as root in a container: nothing there separates it from its guests but the
+ * test's namespaces.
+ */
 const qemuConf = [
   'user = "root"',
   'group = "root"',
@@ -24,8 +27,9 @@ const libvirtdConf = ['auth_unix_ro = "none"', 'auth_unix_rw = "none"', 'unix_so
 export const hostAddress = '192.0.2.1';
 
 /**
- * Gives the namespaces of the test a libvirt of their own: its folders, sysfs of this network namespace (libvirt sets bridge
- * options through it) and both daemons. To be called inside network, mount and process namespaces: nothing is undone.
+ * Gives the namespaces of the test a libvirt of their own: its folders, sysfs of this network namespace
+ * (libvirt sets bridge options through it) and both daemons. To be called inside network, mount and process
+ * namespaces: nothing is undone.
  * @returns environment for everything that is to use it
  */
 export async function furnishLibvirt(folder: string): Promise<Record<string, string>> {

@@ -1,6 +1,7 @@
-// `npm run test:vagrant`: runs the tests of this folder with a real Vagrant and a real libvirt, in network, mount and process
-// namespaces of their own, with which all that they started ends. Status 69 and "not available" say that this host cannot
-// run them, which is no pass. `--no-guests` runs the part for CI, and `--exec command...` a command instead of the tests.
+// `npm run test:vagrant`: runs the tests of this folder with a real Vagrant and a real libvirt, in network,
+// mount and process namespaces of their own, with which all that they started ends. Status 69 and "not
+// available" say that this host cannot run them, which is no pass. `--no-guests` runs the part for CI, and
+// `--exec command...` a command instead of the tests.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

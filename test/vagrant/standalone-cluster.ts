@@ -18,7 +18,10 @@ import { lab, workFolder } from './lab.ts';
 
 export type Cluster = Awaited<ReturnType<typeof standaloneCluster>>;
 
-/** Writes faster.rb, which loads the Vagrantfile and boots the packed box as the provider qemu does. Emulated, GRUB's way takes minutes. */
+/**
+ * Writes faster.rb, which loads the Vagrantfile and boots the packed box as the provider qemu does. Emulated,
+ * GRUB's way takes minutes.
+ */
 async function writeFasterBoot(cwd: string): Promise<void> {
   const { kernel, initrd } = await ensureImage(debian12, silent, AbortSignal.timeout(60_000));
   // The root of a box is a partition. The archive is not compressed, and keeps its length.
@@ -108,7 +111,8 @@ export async function standaloneCluster(
 }
 
 /**
- * Lets a client write numbered files during `event` and until it succeeds again, then reads back those that were acknowledged.
+ * Lets a client write numbered files during `event` and until it succeeds again, then reads back those that
+ * were acknowledged.
  * @returns how many writes failed, and the longest time between two acknowledged ones
  */
 export async function writingThrough(

@@ -3,14 +3,16 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, basename } from 'node:path';
 
-/** Machine code that waits until the serial port is empty: mov dx, 0x3fd; in al, dx; test al, 0x40; jz back */
+/**
+ * Machine code that waits until the serial port is empty: mov dx, 0x3fd; in al, dx; test al, 0x40; jz back
+ */
 const untilSent = [0xba, 0xfd, 0x03, 0xec, 0xa8, 0x40, 0x74, 0xfb];
 /** mov dx, port; mov ax, value; out dx, ax. They switch off a machine of VirtualBox, and one of QEMU. */
 const powerOff = [0xba, 0x04, 0x40, 0xb8, 0x00, 0x34, 0xef, 0xba, 0x04, 0x06, 0xb8, 0x00, 0x20, 0xef];
 
 /**
- * Writes a qcow2 image of about 2 MB with Debian's options, and SHA512SUMS beside it. It has no system: its boot sector prints a text on
- * the serial port.
+ * Writes a qcow2 image of about 2 MB with Debian's options, and SHA512SUMS beside it. It has no system: its
+ * boot sector prints a text on the serial port.
  * @returns the content of the image
  */
 export async function writeTinyImage(

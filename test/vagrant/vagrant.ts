@@ -14,8 +14,8 @@ export interface VagrantFolder {
 }
 
 /**
- * Answers Vagrant's question for a version and nothing else. Vagrant checks the blocks of the provider in use only, and uses
- * none that is not there.
+ * Answers Vagrant's question for a version and nothing else. Vagrant checks the blocks of the provider in use
+ * only, and uses none that is not there.
  */
 const versionOnly = '#!/bin/sh\n[ "$1" = --version ] && echo 7.0.20r163906\n';
 

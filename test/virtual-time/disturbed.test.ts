@@ -9,8 +9,8 @@ import { lab, processesLeft, startLab, workFolder } from '../e2e/rig.ts';
 import { expectUnchanged, onShared, shortCut, undisturbedRuns } from './shared-cluster.ts';
 
 /*
- * Kills a random part of a running scenario with SIGKILL at a random moment. LAB_KILLS=50 does it fifty times, LAB_KILL_SEED chooses
- * other parts and moments.
+ * Kills a random part of a running scenario with SIGKILL at a random moment. LAB_KILLS=50 does it fifty
+ * times, LAB_KILL_SEED chooses other parts and moments.
  */
 const kills = Number(process.env['LAB_KILLS'] ?? 3);
 /** With 16, the first three kills hit each part once. */

@@ -15,7 +15,10 @@ const request: LabRequest = {
 };
 const never = new AbortController().signal;
 
-/** Flushes 101 times, while another process keeps the CPU busy, and prints the median in ns: single ones take twice as long. */
+/**
+ * Flushes 101 times, while another process keeps the CPU busy, and prints the median in ns: single ones take
+ * twice as long.
+ */
 const program = `cat >/run/flushes.pl <<'end'
 use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
 open my $file, '+>', '/root/flushed' or die;

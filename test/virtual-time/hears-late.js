@@ -1,4 +1,5 @@
-// Loaded into `lab` with NODE_OPTIONS. It loses its CPU when it hears that a server was fenced, as it may on a busy host.
+// Loaded into `lab` with NODE_OPTIONS. It loses its CPU when it hears that a server was fenced, as it may on
+// a busy host.
 const parse = JSON.parse;
 JSON.parse = (text, reviver) => {
   if (/^\{"observer".*"outcome":"done"/.test(text))

@@ -86,8 +86,9 @@ describe('runs side by side', () => {
     });
 
   it('are unknown if the disk of the host fills up [long]', async () => {
-    // Only the command sees this file system. It has a copy of the frozen cluster, and shrinks to what is used when `fill` is written.
-    // That takes no time, whereas filling gigabytes can take longer than the runs.
+    // Only the command sees this file system. It has a copy of the frozen cluster, and shrinks to what is
+    // used when `fill` is written. That takes no time, whereas filling gigabytes can take longer than the
+    // runs.
     const small = join(workFolder, 'small');
     mkdirSync(small);
     const shrink =

@@ -71,7 +71,8 @@ describe('a machine of VirtualBox, through the real VBoxManage', () => {
     await hypervisor.powerOn(id);
     await counted(machine, 5);
     await hypervisor.reset(id);
-    // A reset in the middle of a line garbles the count 0 that follows, so any step back shows the new beginning.
+    // A reset in the middle of a line garbles the count 0 that follows, so any step back shows the new
+    // beginning.
     const hasGoneBack = (): boolean => countsOf(machine).some((count, n, all) => count < (all[n - 1] ?? 0));
     await waitFor(
       'a second beginning',
@@ -179,7 +180,8 @@ describe('a machine of VirtualBox, through the real VBoxManage', () => {
       await tools.manage(['showvminfo', lost.id, '--machinereadable']),
     );
     rmSync(dirname(settings?.[1] ?? ''), { recursive: true });
-    // VBoxSVC goes on with what it has read as long as it lives; it ends a few seconds after the last command.
+    // VBoxSVC goes on with what it has read as long as it lives; it ends a few seconds after the last
+    // command.
     const failure = await waitFor(
       'VirtualBox to notice',
       async () => {

@@ -13,7 +13,9 @@ describe('the serial line between two machines of VirtualBox', () => {
   const cable = join(place.folder, 'a cable,1');
   const ids = { server: '', client: '' };
 
-  /** Waits for a connection on the cable (state 03 in /proc/net/unix) other than `old`, and returns its inode. */
+  /**
+   * Waits for a connection on the cable (state 03 in /proc/net/unix) other than `old`, and returns its inode.
+   */
   const connection = (old?: string) =>
     waitFor(
       'a connection on the cable',

@@ -156,7 +156,8 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     expect(await lab.consoleBytes('sv01')).to.equal(stood);
     expect(await failureOf(lab.machine('sv01').exec('true'))).to.include({ exitCode: 2 });
     expect(await open().attach(room.request, signal)).to.equal(undefined);
-    // What stands in for the internal network has put its own in its place; VirtualBox keeps the name that Vagrant gave it.
+    // What stands in for the internal network has put its own in its place; VirtualBox keeps the name that
+    // Vagrant gave it.
     await room.tools.manage(['modifyvm', await idOf('sv01'), '--nic2', 'intnet']);
     expect((await info('sv01')).get('intnet2')).to.equal('heartbeat-sarge-cluster');
     await room.tools.manage(['modifyvm', await idOf('sv01'), '--nic2', 'generic']);

@@ -10,8 +10,8 @@ import { writeTinyImage } from '../vagrant/tiny-image.ts';
 import { allMachines, openVagrantRoom, type VagrantRoom } from './harness/lab.ts';
 
 /**
- * Calls the real VBoxManage, except for startvm. Intel machines run in the interpreter. ARM machines cannot run here, so it writes
- * the console output of their first boot itself.
+ * Calls the real VBoxManage, except for startvm. Intel machines run in the interpreter. ARM machines cannot
+ * run here, so it writes the console output of their first boot itself.
  */
 const wrapper = (arch: string, real: string, console: string) => `#!/bin/sh
 case ${arch}-$1-$2 in

@@ -1,6 +1,6 @@
-// `npm run test:virtualbox`: builds or finds the chroot with VirtualBox, then runs the tests of this folder in network, mount
-// and process namespaces of their own, with which all that they started ends. Status 69 and "not available" say that this
-// host cannot run them, which is no pass.
+// `npm run test:virtualbox`: builds or finds the chroot with VirtualBox, then runs the tests of this folder
+// in network, mount and process namespaces of their own, with which all that they started ends. Status 69 and
+// "not available" say that this host cannot run them, which is no pass.
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';

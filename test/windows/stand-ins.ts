@@ -17,7 +17,10 @@ const virtualboxFolder = 'C:\\Program Files\\Oracle\\VirtualBox';
 /** With `\r` and `\n`, which Vagrant prints like line ends. */
 const keyFile = 'C:\\runs\\nodes\\private_key';
 
-/** Vagrant, VirtualBox and the four guests of heartbeat-sarge. Their programs in Wine ask this process what to do. */
+/**
+ * Vagrant, VirtualBox and the four guests of heartbeat-sarge. Their programs in Wine ask this process what to
+ * do.
+ */
 export interface StandIns {
   /** What the installer of VirtualBox sets. */
   env: Record<string, string>;

@@ -1,4 +1,5 @@
-// lab with Node for Windows, under Wine. Wine makes no links, and its taskkill ends no children: test/unit/machines/host/laptops.test.ts has those.
+// lab with Node for Windows, under Wine. Wine makes no links, and its taskkill ends no children:
+// test/unit/machines/host/laptops.test.ts has those.
 import { existsSync, readdirSync } from 'node:fs';
 import { appendFile, cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, relative, win32 } from 'node:path';

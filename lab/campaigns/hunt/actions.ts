@@ -3,8 +3,8 @@ import type { Moment } from '../../results/hunts/hunt.ts';
 import { hasReplicas, type FaultTargets } from '../../stack/fault-targets.ts';
 
 /**
- * The actions of a hunt, with those most likely to find a problem first. The only fault that is left out is `disk-full`, because it makes
- * writes fail on every cluster.
+ * The actions of a hunt, with those most likely to find a problem first. The only fault that is left out is
+ * `disk-full`, because it makes writes fail on every cluster.
  */
 export const actions: readonly Step[] = [
   { do: 'partition', on: 'active', with: { peer: 'standby' } },
@@ -63,7 +63,10 @@ export function actionsFor(targets: FaultTargets): string[] {
   return [...new Set(actions.map((each) => each.do))].filter((name) => !unsupported.includes(name));
 }
 
-/** Returns true if an action can be the next step. `active` and `standby` mean the servers' roles at the start of the run. */
+/**
+ * Returns true if an action can be the next step. `active` and `standby` mean the servers' roles at the start
+ * of the run.
+ */
 export function canBeNextStep(
   action: Step,
   earlierSteps: readonly Step[],
@@ -84,7 +87,8 @@ export function canBeNextStep(
   const managerFaults = ['stop-service', 'kill-daemon', 'slow-start'];
   const isManagerDown = unhealed.some((each) => managerFaults.includes(each.do));
   if (isManagerDown && [...managerFaults, 'move'].includes(action.do)) return false;
-  // These actions need the file system mounted on the `active` server, so require the normal state with one active server and one standby (`whole`).
+  // These actions need the file system mounted on the `active` server, so require the normal state with one
+  // active server and one standby (`whole`).
   if (/^(?:move|busy-)/.test(action.do) && !servers.situations.includes('whole')) return false;
   return targets.every((role) => !down.includes(role)) && !unhealed.some((each) => each.do === action.do);
 }

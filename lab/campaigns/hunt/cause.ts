@@ -8,7 +8,10 @@ import type { Violation } from '../../results/hunts/hunt.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { isRedundant } from '../../results/state/cluster-state.ts';
 
-/** Returns the id under which a hunt merges findings with the same cause; undefined if it has none for this run's cause. */
+/**
+ * Returns the id under which a hunt merges findings with the same cause; undefined if it has none for this
+ * run's cause.
+ */
 export function causeIdOf(kind: Violation['kind'], record: RunRecord, repairMs: number): CauseId | undefined {
   if (kind === 'two-active') return 'both-active';
   if (kind === 'lost-writes') return causeIds.find((id) => id === lossCauseOf(record)?.id);
@@ -48,7 +51,10 @@ const loggedCauses = [
   ['takeover-failed', 'takeover-given-up'],
 ] as const;
 
-/** The cluster serves its clients, but is not healthy. This is no cause of a stall, so it is read from the final state. */
+/**
+ * The cluster serves its clients, but is not healthy. This is no cause of a stall, so it is read from the
+ * final state.
+ */
 function causeOfLastingDefect(record: RunRecord): CauseId | undefined {
   const { history } = runOf(record);
   // The cluster has recovered from whatever happened before it last lost its redundancy.

@@ -27,8 +27,8 @@ export const stepsTaken: Check = {
 };
 
 /**
- * Fails if a client is still blocked just before the repair although the service is "owed": fencing works, and some cluster
- * member has no fault and holds all acknowledged writes.
+ * Fails if a client is still blocked just before the repair although the service is "owed": fencing works,
+ * and some cluster member has no fault and holds all acknowledged writes.
  */
 export const servedWhenOwed: Check = {
   name: 'served-when-owed',
@@ -47,7 +47,8 @@ export const servedWhenOwed: Check = {
     if (beforeRepair === undefined)
       return unknown('the clients were blocked, and the states of the servers were not recorded');
     const { state } = beforeRepair;
-    // A fence device that is only slow does not justify an outage. `heal` ends all faults of a server, so those that remain are the newest.
+    // A fence device that is only slow does not justify an outage. `heal` ends all faults of a server, so
+    // those that remain are the newest.
     const fenceFaults = record.events.filter(
       (each) => each.kind === 'fault-injected' && isFenceFault(each.subject),
     );

@@ -11,7 +11,10 @@ import type { CauseId } from '../../results/hunts/hunt-ids.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { groupBy } from '../../util/group-by.ts';
 
-/** Merges findings whose violation (`harm`) has the same kind and cause, keeping the fewest steps. Sorts the worst first. */
+/**
+ * Merges findings whose violation (`harm`) has the same kind and cause, keeping the fewest steps. Sorts the
+ * worst first.
+ */
 export function mergeByCause(findings: readonly HuntFinding[]): HuntFinding[] {
   const merged = [...groupBy(findings, ({ harm }) => causeKey(harm)).values()].map((group) => ({
     ...group.reduce((best, each) => (each.steps.length < best.steps.length ? each : best)),
@@ -32,31 +35,39 @@ export function findingsIn(tries: readonly Try[]): HuntFinding[] {
   );
 }
 
-/** Extra delays that test how much the timing of a step matters. 1 s is tried only if the violation disappears with 20 s. */
+/**
+ * Extra delays that test how much the timing of a step matters. 1 s is tried only if the violation disappears
+ * with 20 s.
+ */
 const extraDelaysSeconds = [20, 1];
 
-/** Minimises a finding: removes the steps that it does not need, then tests how long each remaining step can be delayed. */
+/**
+ * Minimises a finding: removes the steps that it does not need, then tests how long each remaining step can
+ * be delayed.
+ */
 export async function minimiseFinding(
   finding: HuntFinding,
   run: (steps: Step[]) => Promise<Outcome>,
 ): Promise<HuntFinding> {
   let best = finding;
   const withSameViolation = (steps: Step[], { harm, timeline }: Outcome): HuntFinding | undefined => {
-    // Without a known cause, compare only the kind: the text of such a cause lists the steps, and changes when one is removed.
+    // Without a known cause, compare only the kind: the text of such a cause lists the steps, and changes
+    // when one is removed.
     const isSame =
       harm?.kind === finding.harm.kind &&
       (harm.causeId === finding.harm.causeId || finding.harm.causeId === undefined);
     return isSame ? { ...finding, harm, steps, timeline } : undefined;
   };
-  // Try to remove each step except the last. The search only extends tries without a violation, so the last step is needed.
-  // For a predefined sequence (an opening), this is assumed but not tested.
+  // Try to remove each step except the last. The search only extends tries without a violation, so the last
+  // step is needed. For a predefined sequence (an opening), this is assumed but not tested.
   for (let n = best.steps.length - 2; n >= 0; n--) {
     const [first, ...rest] = best.steps.toSpliced(n, 1);
     if (first === undefined || first.do === 'heal') continue;
     const steps = [{ do: first.do, on: first.on, ...(first.with && { with: first.with }) }, ...rest];
     best = withSameViolation(steps, await run(steps)) ?? best;
   }
-  // For each step, `holds` is a delay at which the violation still occurs, and `fails` is one at which it no longer does.
+  // For each step, `holds` is a delay at which the violation still occurs, and `fails` is one at which it no
+  // longer does.
   const windows: HuntFinding['windows'] = [];
   for (const [n, step] of [...best.steps.entries()].slice(1)) {
     const window: HuntFinding['windows'][number] = { step: n + 1, holds: 0, fails: null };
@@ -76,7 +87,9 @@ export async function minimiseFinding(
 
 type Settings = RunRecord['settings'];
 
-/** For each cause, the settings that should prevent it. A setting is skipped if the twin has no such setting. */
+/**
+ * For each cause, the settings that should prevent it. A setting is skipped if the twin has no such setting.
+ */
 const remedies: readonly { causes: CauseId[]; values: Settings }[] = [
   { causes: ['booted-alone'], values: { 'drbd.wfc-timeout': 0, 'drbd.degr-wfc-timeout': 0 } },
   { causes: ['both-active', 'split-brain'], values: { 'property.stonith-enabled': 'true' } },

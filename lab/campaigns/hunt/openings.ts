@@ -2,10 +2,16 @@ import { catalogue, isFindingId } from '../../own-cluster/audit/catalogue.ts';
 import type { Situation } from '../../results/hunts/hunt-ids.ts';
 import type { Step } from '../../results/hunts/hunt-steps.ts';
 
-/** An opening is a predefined sequence of steps. A hunt runs its openings first, before it searches for sequences of its own. */
+/**
+ * An opening is a predefined sequence of steps. A hunt runs its openings first, before it searches for
+ * sequences of its own.
+ */
 interface Opening {
   steps: Step[];
-  /** The situation that the cluster is in when the last step runs. By default, the first server is active and has a standby. */
+  /**
+   * The situation that the cluster is in when the last step runs. By default, the first server is active and
+   * has a standby.
+   */
   situation?: Situation;
 }
 
@@ -15,7 +21,10 @@ const move: Step = { do: 'move', on: 'active' };
 /** Delays a step until 5 s after replication was lost, so that only one replica has the latest writes. */
 const afterReplicationLost = { after: 'replication-lost', wait: 5 };
 
-/** An audit finding can name a scenario that demonstrates it. For each such scenario, this table has steps that test the same weakness. */
+/**
+ * An audit finding can name a scenario that demonstrates it. For each such scenario, this table has steps
+ * that test the same weakness.
+ */
 const openingsByScenario: Readonly<Record<string, Opening>> = {
   'split-brain': partition,
   'cluster-link-cut': partition,
@@ -41,7 +50,10 @@ const openingsByScenario: Readonly<Record<string, Opening>> = {
   },
 };
 
-/** The most common causes in public reports of failed failovers: a resource that fails to stop, or a slow disk, network or CPU. */
+/**
+ * The most common causes in public reports of failed failovers: a resource that fails to stop, or a slow
+ * disk, network or CPU.
+ */
 const commonOpenings: readonly Opening[] = [
   { steps: [{ do: 'busy-mount', on: 'active' }, move] },
   { steps: [{ do: 'slow-disk', on: 'standby', with: { ms: 2000 } }] },
@@ -50,12 +62,17 @@ const commonOpenings: readonly Opening[] = [
   { steps: [{ do: 'busy-device', on: 'active' }, move] },
 ];
 
-/** Returns the scenarios that should fail according to an audit, in the order of its findings (worst first). */
+/**
+ * Returns the scenarios that should fail according to an audit, in the order of its findings (worst first).
+ */
 export function scenariosExpectedToFail(findings: readonly { id: string }[]): string[] {
   return [...new Set(findings.flatMap(({ id }) => (isFindingId(id) ? (catalogue[id].scenario ?? []) : [])))];
 }
 
-/** Returns the openings for the suspect scenarios, then the common openings. Skips those that use an action that is not allowed. */
+/**
+ * Returns the openings for the suspect scenarios, then the common openings. Skips those that use an action
+ * that is not allowed.
+ */
 export function openingsFor(suspects: readonly string[], allowed: readonly string[]): Opening[] {
   const all = [...suspects.flatMap((name) => openingsByScenario[name] ?? []), ...commonOpenings];
   return [...new Map(all.map((each) => [JSON.stringify(each.steps), each])).values()].filter(({ steps }) =>

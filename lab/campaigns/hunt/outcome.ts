@@ -47,10 +47,15 @@ const failureIn = ({ checks }: RunRecord, kind: Violation['kind']): string | und
 
 /** A step that is timed relative to an event runs this long before or after the event. */
 const eventMarginSeconds = 0.05;
-/** After the cluster has settled, the clients write for this long before the next step, so that a disconnected replica falls behind. */
+/**
+ * After the cluster has settled, the clients write for this long before the next step, so that a disconnected
+ * replica falls behind.
+ */
 const divergeSeconds = 5;
 
-/** Summarises a run for the hunt: its violation, if any, and the moments at which another step could be added. */
+/**
+ * Summarises a run for the hunt: its violation, if any, and the moments at which another step could be added.
+ */
 export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const history = historyOf(record);
   const eventNeverCame =
@@ -60,7 +65,8 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const violation = record.broken === null ? violationOf(record, history, steps) : undefined;
   const inconclusiveReason =
     record.broken ?? (violation === undefined ? whyInconclusive(record, eventNeverCame) : undefined);
-  // If these failures are not reported as a violation, they were unavoidable, and the outcome lists them as excused.
+  // If these failures are not reported as a violation, they were unavoidable, and the outcome lists them as
+  // excused.
   const excused = (['failed-writes', 'lost-lock'] as const)
     .flatMap((kind) => failureIn(record, kind) ?? [])
     .join('; ');
@@ -95,7 +101,8 @@ function whyInconclusive(record: RunRecord, eventNeverCame: boolean): string | u
     : skippedStep(record)
       ? [stepsTaken, faultsProven]
       : [];
-  // A hunt makes no finding of an outage that only `service-returns` objects to, such as one after the failure of a fence device.
+  // A hunt makes no finding of an outage that only `service-returns` objects to, such as one after the
+  // failure of a fence device.
   const relevant = checks.filter(({ name }) => name !== serviceReturns.name);
   const inconclusiveCheck = relevant.find(({ name, verdict }) =>
     verdict === 'fail'
@@ -117,7 +124,8 @@ function violationOf(
     kind === 'replicas-differ'
       ? failure('needs-operator') === undefined
       : !wasUnavoidable(kind, record, history);
-  // If a step could not be taken, the try ended before the repair, so the cluster is not expected to be healthy.
+  // If a step could not be taken, the try ended before the repair, so the cluster is not expected to be
+  // healthy.
   const isRepaired = stepsEndedMs(record) !== undefined;
   const kind = violationKinds.find(
     (each) => failure(each) !== undefined && isReportable(each) && (isRepaired || each !== 'needs-operator'),
@@ -126,7 +134,8 @@ function violationOf(
   const repairMs = record.windows.find(({ name }) => name === faultsWindow)?.endMs ?? 0;
   const causeId = causeIdOf(kind, record, repairMs);
   const reasonSuffix = kind === 'no-service' ? becauseIn(record, repairMs - 1, repairMs) : '';
-  // If the cause is unknown, list the actions instead, so that only runs with the same actions are merged into one finding.
+  // If the cause is unknown, list the actions instead, so that only runs with the same actions are merged
+  // into one finding.
   return {
     kind,
     cause: causeId ? causes[causeId] : `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
@@ -141,7 +150,10 @@ function lossInWords({ clients }: RunRecord): string | undefined {
   return losses.length === 0 ? undefined : `missing or damaged writes: ${losses.join(', ')}`;
 }
 
-/** Returns the moments for a next step: just before and after each state change that followed the last step, and after the last change. */
+/**
+ * Returns the moments for a next step: just before and after each state change that followed the last step,
+ * and after the last change.
+ */
 function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[] {
   const stepEndMs = stepsEndedMs(record);
   const window = record.windows.find(({ name }) => name === faultsWindow);
@@ -229,7 +241,8 @@ function describeServer(server: ServerState): string {
   return [
     stateInWords(server),
     power !== 'up' && isBehind(server) && 'old data',
-    // A server can be declared dead long before a slow fence device reacts. List both states, so that the hunt can aim at the gap.
+    // A server can be declared dead long before a slow fence device reacts. List both states, so that the
+    // hunt can aim at the gap.
     power === 'up' && joining === null && declaredDead && 'declared dead',
     fencing !== null && 'being fenced',
     lostQuorum && 'no quorum',

@@ -33,7 +33,10 @@ export const actionNames = [...operatorActions, 'slow-start', ...namedFaults.map
 
 /** These faults stop a server until they are healed. */
 const stoppingFaults = ['power-off', 'halt', 'freeze'];
-/** These faults reboot a server. They are healed at once, because healing is what makes `lab` monitor that server again. */
+/**
+ * These faults reboot a server. They are healed at once, because healing is what makes `lab` monitor that
+ * server again.
+ */
 const rebootingFaults = ['reset', 'reboot'];
 
 type Servers = Record<Role, string>;
@@ -47,8 +50,9 @@ interface NamedSteps {
 }
 
 /**
- * Returns the scenario that takes these steps, waits until the cluster has settled, and repairs everything. Every try starts from the
- * healthy cluster: a snapshot in the middle would save time, but it flushes the disks, which changes the run.
+ * Returns the scenario that takes these steps, waits until the cluster has settled, and repairs everything.
+ * Every try starts from the healthy cluster: a snapshot in the middle would save time, but it flushes the
+ * disks, which changes the run.
  */
 export function scenarioOf({ name, title, expect, steps }: NamedSteps): Scenario {
   return {
@@ -56,7 +60,8 @@ export function scenarioOf({ name, title, expect, steps }: NamedSteps): Scenario
     title: title ?? steps.map(stepInWords).join('; '),
     question: 'Is data lost, or is the service down although a server could provide it?',
     needs: ['power', 'pause', 'network-rules'],
-    // Returns why the steps cannot run on this stack, if so. The faults are built here only to validate their options.
+    // Returns why the steps cannot run on this stack, if so. The faults are built here only to validate their
+    // options.
     unsuited: ({ stack, edition, settings }) => {
       const targets = stack.anatomy(edition, settings);
       if (targets === undefined) return noFaultTargetsMessage(stack, edition);
@@ -94,8 +99,8 @@ const targetsOf = ({ on }: Step, servers: Servers): string[] =>
   on === 'both' ? Object.values(servers) : [on === 'active' || on === 'standby' ? servers[on] : on];
 
 /**
- * Throws if an action does not apply to a machine. Only servers are monitored and repaired, so steps on other machines can only run
- * commands. The host of a shared disk also accepts disk faults.
+ * Throws if an action does not apply to a machine. Only servers are monitored and repaired, so steps on other
+ * machines can only run commands. The host of a shared disk also accepts disk faults.
  */
 function ensureActionApplies(
   action: string,
@@ -124,7 +129,10 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
   let activeFaults: { fault: Fault; node: string }[] = [];
   const moved = new Set<string>();
 
-  /** Heals the faults on these nodes. Servers are booted together, so that none of them starts alone unless a step says so. */
+  /**
+   * Heals the faults on these nodes. Servers are booted together, so that none of them starts alone unless a
+   * step says so.
+   */
   const heal = async (nodes: readonly string[]): Promise<void> => {
     const toHeal = activeFaults.filter(({ node }) => nodes.includes(node));
     activeFaults = activeFaults.filter((each) => !toHeal.includes(each));
@@ -168,7 +176,10 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
       }
     }
   };
-  /** Removes the ban that a `move` step left on a server, unless that server has a fault. @returns true if any was removed */
+  /**
+   * Removes the ban that a `move` step left on a server, unless that server has a fault.
+   * @returns true if any was removed
+   */
   const removeBans = async (): Promise<boolean> => {
     const { forget: removeBan } = targets.moves;
     const nodes = runningServers(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
@@ -200,13 +211,15 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
         runStep(step, node).catch((error: unknown) => rethrowUnlessServerDown(stage, node, error));
       await (step.do === 'heal' ? heal(nodes) : Promise.all(nodes.map(runOn)));
     }
-    // Wait until the cluster is at rest before the repair. Healing at once would hide a cluster that cannot recover without help.
+    // Wait until the cluster is at rest before the repair. Healing at once would hide a cluster that cannot
+    // recover without help.
     await stage.rest();
     await stage
       .clientsWrite()
       .catch(async (error: unknown) => {
         if (!(error instanceof NotRecoveredError)) throw error;
-        // The clients may be blocked only because a `move` step banned the service from the healthy server. Lift the ban and wait again.
+        // The clients may be blocked only because a `move` step banned the service from the healthy server.
+        // Lift the ban and wait again.
         if (await removeBans()) await stage.clientsWrite();
       })
       .catch(ignoring(NotRecoveredError));
@@ -216,8 +229,8 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
     await heal(stage.servers);
     for (const node of runningServers(stage.state(), lacksDisk))
       await stage.runCommand(targets.replication.reattach(node)).catch(rethrowAsClusterFailure);
-    // After repairing or freeing a disk, an operator would also clear that server's failures in the cluster manager. Failures on other
-    // servers are not cleared, and become a finding.
+    // After repairing or freeing a disk, an operator would also clear that server's failures in the cluster
+    // manager. Failures on other servers are not cleared, and become a finding.
     const repaired = steps.flatMap((step) => (/disk|^busy-/.test(step.do) ? targetsOf(step, servers) : []));
     for (const node of runningServers(stage.state(), ({ failed }) => failed))
       if (targets.clearFailures !== undefined && repaired.includes(node))
@@ -225,7 +238,8 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
     await removeBans();
     await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + targets.bootAlone.waitMs });
     await stage.redundant();
-    // heartbeat has no ban that could be removed, and does not fail back after an operator's move. So move the service back explicitly.
+    // heartbeat has no ban that could be removed, and does not fail back after an operator's move. So move
+    // the service back explicitly.
     const wasMoved =
       moved.has(active) || steps.some(({ command = '' }) => /hb_(?:standby|takeover)/.test(command));
     if ((await stage.settled()) !== active && wasMoved && stage.failsBack) {
@@ -237,7 +251,10 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
   });
 }
 
-/** Rethrows the error of a step, unless its server went down without a fault (e.g. it was fenced). The step is then skipped. */
+/**
+ * Rethrows the error of a step, unless its server went down without a fault (e.g. it was fenced). The step is
+ * then skipped.
+ */
 async function rethrowUnlessServerDown(stage: Stage, node: string, error: unknown): Promise<void> {
   if (!(error instanceof InfrastructureError)) throw error;
   const isGone = ({ servers: { [node]: server } }: ClusterState): boolean =>

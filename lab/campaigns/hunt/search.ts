@@ -19,9 +19,10 @@ interface SearchWork {
 }
 
 /**
- * Runs tries, several at a time, until `shouldContinue` returns false or there is nothing left to try. Which tries are chosen does not depend on
- * how long they take.
- * @param tries output array for the finished tries, in the order in which they were chosen; it is filled even if the search throws
+ * Runs tries, several at a time, until `shouldContinue` returns false or there is nothing left to try. Which
+ * tries are chosen does not depend on how long they take.
+ * @param tries output array for the finished tries, in the order in which they were chosen; it is filled even
+ *   if the search throws
  */
 export async function search(
   setup: Setup,
@@ -31,7 +32,8 @@ export async function search(
   const planned: Planned[] = [];
   const running: Promise<unknown>[] = [];
   const failures: unknown[] = [];
-  // To be repeatable, choose the next try only from the results of the first `awaitedCount` tries, even if later ones have ended too.
+  // To be repeatable, choose the next try only from the results of the first `awaitedCount` tries, even if
+  // later ones have ended too.
   for (let awaitedCount = 0; ;) {
     awaitedCount = Math.max(awaitedCount, planned.length - setup.lag + 1);
     await Promise.all(running.slice(0, awaitedCount));
@@ -60,11 +62,13 @@ function nextTry(
   planned: readonly Planned[],
 ): Planned | undefined {
   const isInThisShard = (n: number): boolean => n % shard.of === shard.index - 1;
-  // Run the predefined sequences ("openings") first, starting with the scenarios that the audit expects to fail (`suspects`).
+  // Run the predefined sequences ("openings") first, starting with the scenarios that the audit expects to
+  // fail (`suspects`).
   const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
   const opening = openings.filter((_, n) => isInThisShard(n))[planned.length];
   if (opening !== undefined) {
-    // The report lists which situations were tested, e.g. "both servers down". Record the one that this opening tests.
+    // The report lists which situations were tested, e.g. "both servers down". Record the one that this
+    // opening tests.
     const situations = opening.situation ? [opening.situation] : healthyStart.servers.situations;
     return {
       steps: opening.steps,
@@ -72,8 +76,9 @@ function nextTry(
       servers: { ...healthyStart.servers, situations },
     };
   }
-  // Identifies a try by the cluster's state and the last step, to avoid duplicates. If the cluster looks healthy, use the last two
-  // steps, because the earlier one may have left a hidden fault, such as a broken fence device.
+  // Identifies a try by the cluster's state and the last step, to avoid duplicates. If the cluster looks
+  // healthy, use the last two steps, because the earlier one may have left a hidden fault, such as a broken
+  // fence device.
   const keyOf = (state: string, steps: readonly Step[]): string =>
     JSON.stringify([
       state,
@@ -84,7 +89,8 @@ function nextTry(
     ...openings.map(({ steps }) => keyOf(healthyStart.state, steps)),
   ]);
   const allowedActions = actions.filter((each) => allowed.includes(each.do));
-  // A new step is appended to a finished try at one of its `moments`: just before or after a change of state, or at rest.
+  // A new step is appended to a finished try at one of its `moments`: just before or after a change of state,
+  // or at rest.
   const starts = [
     { steps: [], moments: [healthyStart] },
     ...finished.flatMap((each) =>
@@ -100,9 +106,9 @@ function nextTry(
         const all = [...steps, { ...moment.when, ...action }];
         if (isInOtherShard || !canBeNextStep(action, steps, moment) || tried.has(keyOf(moment.state, all)))
           return [];
-        // The highest score is tried next. A step that extends an earlier try is scored by `danger`, and a single fault by its position in
-        // `actions`, which lists the most promising faults first. After 20 tries, the score of single faults rises,
-        // so that long sequences do not crowd them out.
+        // The highest score is tried next. A step that extends an earlier try is scored by `danger`, and a
+        // single fault by its position in `actions`, which lists the most promising faults first. After 20
+        // tries, the score of single faults rises, so that long sequences do not crowd them out.
         const score =
           steps.length === 0
             ? 5.5 - n / 4 + Math.max(0, planned.length - 20) / 3
@@ -119,8 +125,8 @@ function nextTry(
 }
 
 /**
- * Scores how dangerous a step is. If only one server has every write, the highest scores go to stopping that server, and to booting the
- * outdated server alone.
+ * Scores how dangerous a step is. If only one server has every write, the highest scores go to stopping that
+ * server, and to booting the outdated server alone.
  */
 function danger({ do: action, on }: Step, { down, behind: outdatedServers }: Moment): number {
   const [stale] = outdatedServers;

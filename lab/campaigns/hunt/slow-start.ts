@@ -2,7 +2,10 @@ import type { Fault } from '../../fault.ts';
 import { lastingFaultFolder } from '../../faults/parts/reversible-command.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
-/** The start of the service hangs while this file exists. It contains the command that heals the fault, for `lab heal`. */
+/**
+ * The start of the service hangs while this file exists. It contains the command that heals the fault, for
+ * `lab heal`.
+ */
 const marker = `${lastingFaultFolder}/slow-start.undo`;
 const dropIn = `[Service]
 ExecStartPre=-/usr/bin/timeout 3600 /bin/sh -c 'while [ -e ${marker} ]; do sleep 0.5; done'

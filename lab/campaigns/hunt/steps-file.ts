@@ -37,7 +37,10 @@ export async function readStepsFile(file: string, builtIn: readonly Scenario[]):
   return scenarioOf({ name: nameOf(file, builtIn), ...parsed.data });
 }
 
-/** Names a scenario after its file. A scenario.yaml is named after its folder, if that name is valid and no built-in scenario has it. */
+/**
+ * Names a scenario after its file. A scenario.yaml is named after its folder, if that name is valid and no
+ * built-in scenario has it.
+ */
 function nameOf(file: string, builtIn: readonly Scenario[]): string {
   const [fileName = '', folder = ''] = [basename(file).replace(/\.ya?ml$/i, ''), basename(dirname(file))].map(
     (each) => each.toLowerCase().replace(/[^a-z0-9]+/g, '-'),

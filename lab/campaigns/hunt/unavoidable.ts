@@ -7,7 +7,10 @@ import { periodsOf, type StateChange } from '../../results/state/history.ts';
 import { serversThatCouldServe, takenDownByCluster } from '../../results/state/owed-service.ts';
 import type { Period } from '../../results/events/timeline.ts';
 
-/** A failed write or a lost lock: when it was noticed, and the times in which the clients had been waiting for a server. */
+/**
+ * A failed write or a lost lock: when it was noticed, and the times in which the clients had been waiting for
+ * a server.
+ */
 interface Harm {
   atMs: number;
   waits: Period[];
@@ -16,7 +19,10 @@ interface Harm {
 /** A server may report a failure slightly after its clients got the error. */
 const eventLagMs = 250;
 
-/** Excuses failed writes or a lost lock: returns true if each of them came from a time in which no server could serve. */
+/**
+ * Excuses failed writes or a lost lock: returns true if each of them came from a time in which no server
+ * could serve.
+ */
 export function wasUnavoidable(
   kind: Violation['kind'],
   record: RunRecord,
@@ -47,7 +53,10 @@ function msWithoutServer({ startMs, endMs }: Period, history: readonly StateChan
   return sum(unavoidable.map(({ fromMs, toMs }) => toMs - fromMs));
 }
 
-/** Returns each write that failed with a harmful error. Its wait began with the client's last acknowledged write. */
+/**
+ * Returns each write that failed with a harmful error. Its wait began with the client's last acknowledged
+ * write.
+ */
 function failedWritesOf({ workload, samples }: ClientResult): Harm[] {
   const isHarmful = (error: string): boolean =>
     error in harmfulErrors({ [error]: 1 }, { workload, lock: null, diskWasFull: false });

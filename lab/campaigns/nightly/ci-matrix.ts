@@ -45,7 +45,10 @@ interface PipelineOptions {
 /** Minutes that a GitLab job needs outside lab, to prepare the container and to upload the results. */
 const overheadMinutes = 15;
 
-/** Minutes that a night may need beyond its budget: to install missing packages, to finish its last run and to write the report. */
+/**
+ * Minutes that a night may need beyond its budget: to install missing packages, to finish its last run and to
+ * write the report.
+ */
 const afterBudgetMinutes = 45;
 
 /** Returns the YAML of a GitLab child pipeline with one job per shard. */
@@ -61,12 +64,14 @@ export function gitlabPipeline(
       `nightly ${name}`,
       {
         stage: 'nightly',
-        // Do not fail the job on exit code 1 or 2 (fail, unknown): the verdict is decided after the shards are merged.
+        // Do not fail the job on exit code 1 or 2 (fail, unknown): the verdict is decided after the shards
+        // are merged.
         script: [`${command} nightly ${args} || test $? -le 2`],
         timeout: `${scriptMinutes + overheadMinutes} minutes`,
         variables: {
           LAB_SHARD: shard, // For the user's own steps in the job; lab does not read it.
-          // A job that reaches its timeout uploads no artifacts. So the script gets a shorter timeout, after which the upload still runs.
+          // A job that reaches its timeout uploads no artifacts. So the script gets a shorter timeout, after
+          // which the upload still runs.
           RUNNER_SCRIPT_TIMEOUT: `${scriptMinutes}m`,
         },
         artifacts: { when: 'always', paths: [`${out}/`], expire_in: '30 days' },

@@ -33,7 +33,10 @@ export interface FinishRequest {
   notifyUrl?: string | undefined;
   /** Another folder for the reports, where a CI system collects them. */
   reports?: string | undefined;
-  /** True if the night ended earlier and only its reports are regenerated. The stored judgement is not replaced. */
+  /**
+   * True if the night ended earlier and only its reports are regenerated. The stored judgement is not
+   * replaced.
+   */
   reportsOnly?: boolean;
 }
 
@@ -55,8 +58,8 @@ export interface NightOutputs {
 export const nightPage = 'night.html';
 
 /**
- * Judges a night, writes its reports, adds it to the accepted history and posts the verdict. If any step after the judgement fails, a note
- * is printed and the judgement still holds.
+ * Judges a night, writes its reports, adds it to the accepted history and posts the verdict. If any step
+ * after the judgement fails, a note is printed and the judgement still holds.
  * @throws UsageError if there is no such night; HostError if the results folder cannot be read
  */
 export async function concludeNight(
@@ -102,7 +105,10 @@ export async function concludeNight(
   return { judgement, report, exitCode: exitCodeOfNight(judgement, baselineProblem) };
 }
 
-/** Checks accepted runs again if they passed a check that failed tonight, because that check may be new or stricter. */
+/**
+ * Checks accepted runs again if they passed a check that failed tonight, because that check may be new or
+ * stricter.
+ */
 async function recheckedHistory(store: Store, night: NightRuns): Promise<NightRuns['history']> {
   const rechecked = new Map<string, RunSummary[]>();
   for (const { cell, runs, history, withSameSettings } of figuresOf(night)) {
@@ -125,7 +131,10 @@ function isReport(text: string): boolean {
   return /night-\d{8}T\d{6}Z/.test(text);
 }
 
-/** If baseline.json is unreadable, the night was not compared with anything, so exit with `unknown` instead of `pass`. */
+/**
+ * If baseline.json is unreadable, the night was not compared with anything, so exit with `unknown` instead of
+ * `pass`.
+ */
 function exitCodeOfNight({ verdict }: Judgement, baselineProblem: string | null): number {
   if (verdict === 'regressed') return exitCode.fail;
   return verdict === 'incomplete' || baselineProblem !== null ? exitCode.unknown : exitCode.pass;

@@ -22,9 +22,14 @@ export interface AttemptResult {
 export interface NightWork {
   /** All tasks of the night, in order. Those that are already measured are skipped. */
   tasks: readonly Task[];
-  /** Runs an attempt. Throws only for errors that end the whole night, e.g. an interruption or a full disk. */
+  /**
+   * Runs an attempt. Throws only for errors that end the whole night, e.g. an interruption or a full disk.
+   */
   runOne(task: Task, attempt: number, signal: AbortSignal): Promise<AttemptResult>;
-  /** Returns additional runs that are needed to judge the night. Called each time all tasks are done, until it returns an empty list. */
+  /**
+   * Returns additional runs that are needed to judge the night. Called each time all tasks are done, until it
+   * returns an empty list.
+   */
   confirm?(night: Night): Promise<readonly Task[]>;
   stopLab(lab: string): Promise<void>;
   save(night: Night): Promise<void>;
@@ -43,7 +48,10 @@ export interface NightListener {
   pending?(tasks: readonly Task[]): void;
 }
 
-/** False for an extra run that was added to confirm a suspected regression. A night is complete even without such runs. */
+/**
+ * False for an extra run that was added to confirm a suspected regression. A night is complete even without
+ * such runs.
+ */
 function isPlanned({ task: { cell, repeat } }: { task: Task }): boolean {
   return repeat <= cell.repeats;
 }
@@ -56,10 +64,12 @@ interface Ended {
 }
 
 /**
- * Runs a night, or the rest of one. The night is saved after each attempt, so that it can be resumed at any point. After an infrastructure
- * failure, a run is repeated once. If a lab fails to start twice, its other tasks are skipped. Idle labs are stopped before new runs start,
- * because idle clusters would take CPU time from the measurement.
- * @throws InterruptedError when the signal fires, after all faults are healed and the labs are stopped; the night can be resumed
+ * Runs a night, or the rest of one. The night is saved after each attempt, so that it can be resumed at any
+ * point. After an infrastructure failure, a run is repeated once. If a lab fails to start twice, its other
+ * tasks are skipped. Idle labs are stopped before new runs start, because idle clusters would take CPU time
+ * from the measurement.
+ * @throws InterruptedError when the signal fires, after all faults are healed and the labs are stopped; the
+ *   night can be resumed
  */
 export async function runNight(initialNight: Night, work: NightWork, signal: AbortSignal): Promise<Night> {
   const { nowMs = () => performance.now(), watch = {} } = work;

@@ -28,14 +28,18 @@ export const durationKeys = {
   provision: (stack: string): string => `nightly > provision ${stack}`,
   /** The overhead of a run: how long it took to restore the lab, read the data back and stop the lab. */
   around: (stack: string): string => `nightly > around a run of ${stack}`,
-  /** The wall-clock time of the last such run in virtual time. The duration in its record is virtual, and so only a fallback. */
+  /**
+   * The wall-clock time of the last such run in virtual time. The duration in its record is virtual, and so
+   * only a fallback.
+   */
   virtualRun: (stack: string, scenario: string): string =>
     `nightly > run ${scenario} on ${stack} in virtual time`,
 };
 
 /**
- * The assumed length of a run if there is no earlier run to go by. The values come from passing runs on two emulated cores (hard-halt: 162
- * and 191 s, link-flap: 44 s; see test/fixtures/records). All other scenarios get `otherRunSeconds`.
+ * The assumed length of a run if there is no earlier run to go by. The values come from passing runs on two
+ * emulated cores (hard-halt: 162 and 191 s, link-flap: 44 s; see test/fixtures/records). All other scenarios
+ * get `otherRunSeconds`.
  */
 const typicalRunSeconds: Readonly<Record<string, number>> = { 'hard-halt': 180, 'link-flap': 45 };
 const otherRunSeconds = 120;
@@ -46,7 +50,10 @@ const typicalProvisionSeconds = 200;
 /** The estimate uses this many of the newest runs. More runs would not change the median much. */
 const newestRuns = 10;
 
-/** Returns fixed typical times and ignores this host's measurements, so that all hosts split a night into the same shards. */
+/**
+ * Returns fixed typical times and ignores this host's measurements, so that all hosts split a night into the
+ * same shards.
+ */
 export function typicalSeconds({ scenario }: Pick<NightCell, 'scenario'>): Times {
   const run = Object.hasOwn(typicalRunSeconds, scenario) ? typicalRunSeconds[scenario] : undefined;
   return {
@@ -56,8 +63,9 @@ export function typicalSeconds({ scenario }: Pick<NightCell, 'scenario'>): Times
 }
 
 /**
- * Estimates how long one run of a cell takes, from the median of its newest runs on this kind of host. If there are none, falls back to
- * runs with other settings, then to runs on other stacks, then to a typical time. Broken runs ended early and do not count.
+ * Estimates how long one run of a cell takes, from the median of its newest runs on this kind of host. If
+ * there are none, falls back to runs with other settings, then to runs on other stacks, then to a typical
+ * time. Broken runs ended early and do not count.
  */
 export function estimateOf(cell: CellToEstimate, known: MeasuredTimes): NightCell['estimate'] {
   const completeRuns = known.runs.filter((run) => run.broken === null && run.durationMs > 0);

@@ -21,7 +21,8 @@ interface Names {
 }
 
 /**
- * Returns the exclusions that apply. Options override the file, so an entry does not apply if the command line asks for all that it names.
+ * Returns the exclusions that apply. Options override the file, so an entry does not apply if the command
+ * line asks for all that it names.
  * @param existing the names of all stacks, variants and scenarios
  * @param asked the values of --stacks and --scenarios
  * @throws UsageError for an unknown name, with its line

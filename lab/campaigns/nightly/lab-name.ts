@@ -9,8 +9,9 @@ export const labPrefix = 'night-';
 const maxLength = 31;
 
 /**
- * Returns `night-<stack>` or, with an edition and a label, e.g. `night-<stack>--period--<label>`. Names are unique, because stacks and
- * labels never have two hyphens in a row. A name that is too long is shortened and ends with a hash.
+ * Returns `night-<stack>` or, with an edition and a label, e.g. `night-<stack>--period--<label>`. Names are
+ * unique, because stacks and labels never have two hyphens in a row. A name that is too long is shortened and
+ * ends with a hash.
  */
 export function labNameOf({ stack, edition, label }: LabOfCell): string {
   const parts = [stack, edition === 'current' ? null : edition, label].filter((part) => part !== null);

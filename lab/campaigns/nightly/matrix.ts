@@ -26,8 +26,8 @@ export interface PlannedCell {
 export interface Matrix {
   cells: PlannedCell[];
   /**
-   * The combinations that are skipped, and why. `isUnsupported` marks those that another provider or host could run, and `isExcluded`
-   * those that nightly.yaml excludes.
+   * The combinations that are skipped, and why. `isUnsupported` marks those that another provider or host
+   * could run, and `isExcluded` those that nightly.yaml excludes.
    */
   without: { cell: string; why: string; isUnsupported?: true; isExcluded?: true }[];
 }
@@ -57,8 +57,10 @@ interface Variant {
 }
 
 /**
- * Pairs each stack with each scenario. Skips pairs that do not apply, but throws if a stack's own `scenarios:` lists such a pair.
- * @throws UsageError with the line of the mistake; HostError if the provider cannot run a stack that the user named
+ * Pairs each stack with each scenario. Skips pairs that do not apply, but throws if a stack's own
+ * `scenarios:` lists such a pair.
+ * @throws UsageError with the line of the mistake; HostError if the provider cannot run a stack that the user
+ *   named
  */
 export function nightMatrix(loaded: LoadedNightConfig, choice: NightOverrides, known: KnownParts): Matrix {
   const { config, lineOf } = loaded;
@@ -133,7 +135,10 @@ function nameOf({ stack, edition, label }: Variant): string {
   return variantNameOf({ stack: stack.name, edition, label });
 }
 
-/** Returns the chosen stacks. If --stacks names one that the file does not list, only the top-level settings and --set apply to it. */
+/**
+ * Returns the chosen stacks. If --stacks names one that the file does not list, only the top-level settings
+ * and --set apply to it.
+ */
 function chosenVariants(
   { config, lineOf }: LoadedNightConfig,
   choice: NightOverrides,
@@ -175,7 +180,10 @@ function chosenVariants(
   return [...new Set(chosen)];
 }
 
-/** @throws UsageError for a --set that no chosen stack has, or a top-level setting that no chosen or listed stack has */
+/**
+ * @throws UsageError for a --set that no chosen stack has, or a top-level setting that no chosen or listed
+ *   stack has
+ */
 function refuseUnusedSettings(
   { config, lineOf }: LoadedNightConfig,
   choice: NightOverrides,
@@ -195,7 +203,10 @@ function refuseUnusedSettings(
   for (const name of Object.keys(choice.set ?? {})) ensureKnown(name, '--set', chosen);
 }
 
-/** Merges the top-level settings, the settings of the stack's entry and those from the command line. Later ones override earlier ones. */
+/**
+ * Merges the top-level settings, the settings of the stack's entry and those from the command line. Later
+ * ones override earlier ones.
+ */
 function settingsOf(
   { config, lineOf }: LoadedNightConfig,
   choice: NightOverrides,

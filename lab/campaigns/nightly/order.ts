@@ -14,11 +14,17 @@ export interface Task {
 export interface CellHistory {
   /** True if the cell's last run did not pass, lost writes or stalled longer than predicted. */
   conspicuous: boolean;
-  /** Position of the cell's newest run in the history; null if it never ran with these settings on this kind of host. */
+  /**
+   * Position of the cell's newest run in the history; null if it never ran with these settings on this kind
+   * of host.
+   */
   lastRun: number | null;
 }
 
-/** True for a run that did not pass, lost writes or stalled longer than predicted. The cell of such a run goes first in the next night. */
+/**
+ * True for a run that did not pass, lost writes or stalled longer than predicted. The cell of such a run goes
+ * first in the next night.
+ */
 export function needsAttention(
   run: Pick<RunSummary, 'verdict' | 'lost' | 'damaged' | 'stallSeconds' | 'predicted'>,
 ): boolean {
@@ -29,12 +35,13 @@ export function needsAttention(
 /**
  * Sorts all repeats of all cells, the most important first:
  *
- * 1. first repeats of cells whose last run was conspicuous (see `needsAttention`), then of cells that never ran,
+ * 1. first repeats of cells whose last run was conspicuous (see `needsAttention`), then of cells that never
+ *    ran,
  * 2. first repeats of the other cells, the least recently run first,
  * 3. second repeats of all cells, and so on.
  *
- * Within each pass, cells of the same lab stay together, because changing labs takes time. A pass starts with the lab that the previous
- * pass ended with, then continues with the lab of the most urgent cell.
+ * Within each pass, cells of the same lab stay together, because changing labs takes time. A pass starts with
+ * the lab that the previous pass ended with, then continues with the lab of the most urgent cell.
  */
 export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCell) => CellHistory): Task[] {
   const ranked = cells.map((cell) => {

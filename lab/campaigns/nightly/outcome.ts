@@ -2,8 +2,9 @@ import type { Attempt, Night } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 
 /**
- * Returns `infrastructure` if the test setup failed or the host was too busy to measure, otherwise `measured`. A run with the
- * verdict `fail` counts as measured even on a busy host, because host load does not excuse a lost write.
+ * Returns `infrastructure` if the test setup failed or the host was too busy to measure, otherwise
+ * `measured`. A run with the verdict `fail` counts as measured even on a busy host, because host load does
+ * not excuse a lost write.
  */
 export function outcomeOf(
   run: Pick<RunSummary, 'verdict' | 'broken'> & { failed: readonly { name: string }[] },
@@ -16,7 +17,10 @@ export function outcomeOf(
 /** A run is repeated once after an infrastructure failure. */
 export const maxAttempts = 2;
 
-/** Returns the number of the next attempt at a repeat; null if the repeat was measured or has no attempts left. */
+/**
+ * Returns the number of the next attempt at a repeat; null if the repeat was measured or has no attempts
+ * left.
+ */
 export function nextAttempt(
   { attempts }: Pick<Night, 'attempts'>,
   cell: string,

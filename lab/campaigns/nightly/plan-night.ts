@@ -133,8 +133,9 @@ function pastOf(
 const TestedAccelerator = z.looseObject({ name: z.string() });
 
 /**
- * Guesses which accelerator (e.g. KVM) the night will use: that of the newest run on this CPU model, else the cached result of
- * this host's accelerator test, else emulation (`tcg`), the slowest. The night's first run replaces the guess.
+ * Guesses which accelerator (e.g. KVM) the night will use: that of the newest run on this CPU model, else the
+ * cached result of this host's accelerator test, else emulation (`tcg`), the slowest. The night's first run
+ * replaces the guess.
  */
 function expectedAccelerator(cache: string, provider: string, runs: readonly RunSummary[]): string {
   const [, ...rest] = hostClassOf({ accelerator: '', host: cpuFacts() }).split(' / ');

@@ -33,8 +33,8 @@ export interface NewNight {
 }
 
 /**
- * In virtual time, every night uses this seed. Faults are then injected at the same moments, so that each run can be compared with the
- * corresponding run of an earlier night.
+ * In virtual time, every night uses this seed. Faults are then injected at the same moments, so that each run
+ * can be compared with the corresponding run of an earlier night.
  */
 const virtualSeed = 1;
 
@@ -88,7 +88,8 @@ function nightOf(
 }
 
 /**
- * Plans a night that repeats the cells that did not pass in the newest night, with the same settings and seed.
+ * Plans a night that repeats the cells that did not pass in the newest night, with the same settings and
+ * seed.
  * @throws UsageError if there is no night
  */
 export async function planRerunOfFailed(
@@ -109,7 +110,10 @@ export async function planRerunOfFailed(
   return { of: last.id, prepared: { night, plan, provider, without: [] } };
 }
 
-/** Returns the cells in which a measured run did not pass or has no record, or no run could be measured. Cells that never ran do not count. */
+/**
+ * Returns the cells in which a measured run did not pass or has no record, or no run could be measured. Cells
+ * that never ran do not count.
+ */
 export function failedCells(
   { cells, attempts }: Pick<Night, 'cells' | 'attempts'>,
   runs: readonly Pick<RunSummary, 'id' | 'verdict'>[],
@@ -141,7 +145,10 @@ export async function resumedNight(
   return { night: { ...night, cells: plan.cells, hostClass: plan.hostClass }, plan, provider, without: [] };
 }
 
-/** Returns the night with this id or, without an id, the newest unfinished night. @throws UsageError if there is none */
+/**
+ * Returns the night with this id or, without an id, the newest unfinished night.
+ * @throws UsageError if there is none
+ */
 export function nightToResume(nights: readonly Night[], id: string | undefined): Night {
   if (id !== undefined) return nightNamed(id, nights);
   const unfinished = nights.findLast(({ endedAt }) => endedAt === null);
@@ -149,7 +156,10 @@ export function nightToResume(nights: readonly Night[], id: string | undefined):
   throw new UsageError('there is no unfinished night to resume', "start a new one with 'lab nightly'");
 }
 
-/** @throws HostError if the night was started on another kind of host: its runs could not be compared with each other */
+/**
+ * @throws HostError if the night was started on another kind of host: its runs could not be compared with
+ *   each other
+ */
 export function ensureSameHost(night: Night, hostClass: string): void {
   if (night.attempts.length === 0 || night.hostClass === hostClass) return;
   throw new HostError(
@@ -158,7 +168,10 @@ export function ensureSameHost(night: Night, hostClass: string): void {
   );
 }
 
-/** Looks up the stack and scenario of each cell of an earlier night. @throws UsageError if a stack or scenario no longer exists */
+/**
+ * Looks up the stack and scenario of each cell of an earlier night.
+ * @throws UsageError if a stack or scenario no longer exists
+ */
 function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCell[]): PlannedCell[] {
   return cells.map(({ estimate: _estimate, builtInFailure: _failure, ...cell }) => {
     const stack = named('stack', cell.stack, stacks);
@@ -167,7 +180,10 @@ function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCel
   });
 }
 
-/** Returns the stored runs of a night. Those that finished just before it was killed are missing from night.json. */
+/**
+ * Returns the stored runs of a night. Those that finished just before it was killed are missing from
+ * night.json.
+ */
 function runsOf(night: Night, planned: readonly PlannedCell[], runs: readonly RunSummary[]): UnlistedRun[] {
   return runs
     .filter((run) => run.night === night.id)
@@ -177,7 +193,10 @@ function runsOf(night: Night, planned: readonly PlannedCell[], runs: readonly Ru
     });
 }
 
-/** Returns the night with an unused id. Its id may be taken if another night started in the same second, or if a clock was set back. */
+/**
+ * Returns the night with an unused id. Its id may be taken if another night started in the same second, or if
+ * a clock was set back.
+ */
 export async function withFreeId(out: string, night: Night): Promise<Night> {
   const { nights, unreadable } = await readNights(out);
   const taken = new Set([...nights.map(({ id }) => id), ...unreadable.map((each) => each.night)]);

@@ -47,7 +47,8 @@ interface NightRun {
 
 /**
  * Runs a prepared night on the labs of this host and saves its results.
- * @throws InterruptedError when the signal fires (the night can be resumed); HostError if another process is already running a night
+ * @throws InterruptedError when the signal fires (the night can be resumed); HostError if another process is
+ *   already running a night
  */
 export async function runPrepared(host: NightHost, prepared: PreparedNight, run: NightRun): Promise<Night> {
   await makeFolder(host.home, { mode: 0o700 });
@@ -91,7 +92,8 @@ async function runWith(
         isTemporary: true,
       };
       const record = await timed(durations, planned, display.progressOf(task), async (progress) => {
-        // The records are read again for each run, because keeping those of all cells would take too much memory.
+        // The records are read again for each run, because keeping those of all cells would take too much
+        // memory.
         const earlier = await earlierRuns(out, stack.name, scenario.name, display.note);
         const repeat = { seed: night.seed, run: task.repeat, of: Math.max(task.repeat, cell.repeats) };
         const options = { outDirectory: out, night: night.id, earlier, repeat, progress, signal: runSignal };
@@ -146,7 +148,8 @@ async function timed(
   const steps: (StepId | undefined)[] = [];
   let startedMs = hostClock.nowMs();
   const noteStep = (id: StepId | undefined): void => {
-    // Restart the timer after a wait for another worker's cluster, because that wait is not part of this attempt.
+    // Restart the timer after a wait for another worker's cluster, because that wait is not part of this
+    // attempt.
     if (steps.at(-1) === 'wait-for-lab') startedMs = hostClock.nowMs();
     steps.push(id);
   };
@@ -170,7 +173,8 @@ function withStepListener(progress: Progress, onStep: (id: StepId | undefined) =
 }
 
 /**
- * Remembers how long an attempt took in addition to the run itself: restoring the lab, or provisioning it first.
+ * Remembers how long an attempt took in addition to the run itself: restoring the lab, or provisioning it
+ * first.
  * @param overheadKey the key under which the time is stored if the attempt did not provision the lab
  */
 export function rememberTimes(

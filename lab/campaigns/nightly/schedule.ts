@@ -3,7 +3,10 @@ import { formatDuration } from '../../util/time/duration.ts';
 import type { Task } from './order.ts';
 import { groupBy } from '../../util/group-by.ts';
 
-/** Returns true if a run can start now on the lab with this name. `running` has the lab name of each run that is under way. */
+/**
+ * Returns true if a run can start now on the lab with this name. `running` has the lab name of each run that
+ * is under way.
+ */
 export type HasCapacity = (lab: string, running: readonly string[]) => boolean;
 
 interface ScheduleState {
@@ -23,8 +26,8 @@ type Step =
   | { kind: 'wait' };
 
 /**
- * Picks the first task that the host has capacity for, preferring tasks that need not wait for another run to provision their lab. A task
- * that would not finish in time is skipped; a shorter task may still fit.
+ * Picks the first task that the host has capacity for, preferring tasks that need not wait for another run to
+ * provision their lab. A task that would not finish in time is skipped; a shorter task may still fit.
  */
 export function nextStep(pending: readonly Task[], state: ScheduleState, fits: HasCapacity): Step {
   const { ready, running } = state;

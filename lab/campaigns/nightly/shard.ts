@@ -19,10 +19,11 @@ export function parseShard(text: string): Shard {
 type Splittable = Pick<NightCell, 'key' | 'stack' | 'edition' | 'label' | 'scenario' | 'repeats'>;
 
 /**
- * Splits cells into `of` shards of about the same duration. Each shard gets few labs, because it has to provision them itself. Whole labs
- * are assigned first, each time the longest lab to the shortest shard (longest processing time first, Graham 1969). Then single cells are
- * moved out of the longest shard for as long as that shortens the night. Uses fixed typical times, so that every host splits a night in the
- * same way. The cells of a shard keep their order.
+ * Splits cells into `of` shards of about the same duration. Each shard gets few labs, because it has to
+ * provision them itself. Whole labs are assigned first, each time the longest lab to the shortest shard
+ * (longest processing time first, Graham 1969). Then single cells are moved out of the longest shard for as
+ * long as that shortens the night. Uses fixed typical times, so that every host splits a night in the same
+ * way. The cells of a shard keep their order.
  */
 export function splitCells<T extends Splittable>(cells: readonly T[], of: number): T[][] {
   const sorted = [...cells].sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -45,7 +46,10 @@ export function shardSeconds<T extends Splittable>(cells: readonly T[], timesOf:
 
 const secondsOf = (shard: readonly Splittable[]): number => shardSeconds(shard, typicalSeconds);
 
-/** Moves one cell from the longest shard to another shard, choosing the move that saves most time. @returns false if no move saves time */
+/**
+ * Moves one cell from the longest shard to another shard, choosing the move that saves most time.
+ * @returns false if no move saves time
+ */
 function moveOne(shards: Splittable[][]): boolean {
   const lengths = shards.map(secondsOf);
   const longest = Math.max(...lengths);

@@ -51,9 +51,11 @@ interface NotifyOptions {
 const longestPauseMs = 120_000;
 
 /**
- * Posts to a webhook. Retries if there is no answer or the status is 408, 429 or 5xx, and honours Retry-After. Does not follow redirects.
- * Never throws. By default this takes at most 47 s, and with Retry-After at most 400 s.
- * @returns undefined on success, or else an error message. The message omits the path of the URL, which may contain a secret
+ * Posts to a webhook. Retries if there is no answer or the status is 408, 429 or 5xx, and honours
+ * Retry-After. Does not follow redirects. Never throws. By default this takes at most 47 s, and with
+ * Retry-After at most 400 s.
+ * @returns undefined on success, or else an error message. The message omits the path of the URL, which may
+ *   contain a secret
  */
 export async function notify(
   url: string,
@@ -96,8 +98,8 @@ async function post(
     });
   } catch (error) {
     if (timeout.aborted) return { problem: `no answer within ${timeoutMs / 1000} s`, retryAfterMs: 0 };
-    // fetch reports a network failure as a TypeError with a cause. Without a cause, the URL is invalid, and the error's own message would
-    // reveal the URL.
+    // fetch reports a network failure as a TypeError with a cause. Without a cause, the URL is invalid, and
+    // the error's own message would reveal the URL.
     const cause = error instanceof Error ? error.cause : undefined;
     if (cause === undefined && signal?.aborted !== true) return { problem: 'the URL is not valid' };
     return { problem: messageOf(cause ?? error) || 'the connection failed', retryAfterMs: 0 };
@@ -112,7 +114,10 @@ async function post(
     : { problem };
 }
 
-/** Returns the pause that a Retry-After header asks for, as seconds or a date (RFC 9110, 10.2.3), up to the limit. */
+/**
+ * Returns the pause that a Retry-After header asks for, as seconds or a date (RFC 9110, 10.2.3), up to the
+ * limit.
+ */
 export function parseRetryAfter(header: string | null, now = Date.now()): number {
   if (header === null) return 0;
   const ms = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - now;

@@ -12,8 +12,8 @@ import { makeFolder } from '../../util/files/make-folder.ts';
 const prefix = '.workers-';
 
 /**
- * Creates the pool folder for the workers of one command, inside `home`. A "home" is a folder that holds labs, normally `.lab/`.
- * Each copy of a cluster gets its own home inside the pool folder.
+ * Creates the pool folder for the workers of one command, inside `home`. A "home" is a folder that holds
+ * labs, normally `.lab/`. Each copy of a cluster gets its own home inside the pool folder.
  */
 export async function openPoolFolder(home: string): Promise<{ folder: string; close: () => Promise<void> }> {
   await makeFolder(home, { mode: 0o700 });
@@ -46,9 +46,9 @@ export async function removeHome(home: string): Promise<void> {
 }
 
 /**
- * Copies a frozen cluster (a snapshot of the healthy cluster) into another home folder. The copy keeps the name, because addresses, keys
- * and random numbers are derived from it; a run on the copy therefore has the same digest. Snapshot files never change, so they are
- * hard-linked where possible.
+ * Copies a frozen cluster (a snapshot of the healthy cluster) into another home folder. The copy keeps the
+ * name, because addresses, keys and random numbers are derived from it; a run on the copy therefore has the
+ * same digest. Snapshot files never change, so they are hard-linked where possible.
  * @throws HostError, e.g. if the disk is full
  */
 export async function copyFrozen(name: string, fromHome: string, toHome: string): Promise<void> {

@@ -9,7 +9,10 @@ import type { StepId } from '../../util/progress.ts';
 export interface Job {
   /** The lab to run on. `spec.home` is the folder in which this run keeps its machines. */
   spec: Omit<LabSpec, 'stack' | 'provider'> & { stack: string };
-  /** The facts about a twin, including its audit findings. They are passed on so that workers need not repeat the audit. */
+  /**
+   * The facts about a twin, including its audit findings. They are passed on so that workers need not repeat
+   * the audit.
+   */
   twin?: TwinFacts | undefined;
   provider: NonNullable<Provider['copyOptions']>;
   /** `file` is set only for a user's own scenario file. */
@@ -19,11 +22,17 @@ export interface Job {
   pool: string;
   /** The folder with the snapshot of the cluster, from which the workers make their copies. */
   shared: string;
-  /** True for the first run on a cluster, which restores or provisions it, and copies its snapshot to `shared`. */
+  /**
+   * True for the first run on a cluster, which restores or provisions it, and copies its snapshot to
+   * `shared`.
+   */
   isFirst: boolean;
 }
 
-/** A message from a worker to the command. Steps are numbered from 1. `parentId` is the enclosing step, or 0 at the top level. */
+/**
+ * A message from a worker to the command. Steps are numbered from 1. `parentId` is the enclosing step, or 0
+ * at the top level.
+ */
 export type Report =
   | { kind: 'step'; id: number; parentId: number; title: string; stepId?: StepId | undefined }
   | { kind: 'step-ended'; id: number; failed: boolean }
@@ -39,5 +48,8 @@ export interface SentError {
   stack: string | undefined;
 }
 
-/** A worker that is asked to stop gets half of this time to heal its faults and exit. After the full time, it is killed. */
+/**
+ * A worker that is asked to stop gets half of this time to heal its faults and exit. After the full time, it
+ * is killed.
+ */
 export const stopLimitMs = 120_000;

@@ -13,7 +13,10 @@ import { runInWorker, type WorkerOptions } from './start-worker.ts';
 
 /** Runs scenarios side by side. The caller decides how many at a time. */
 export interface Pool {
-  /** Runs a scenario in a worker process, on its own copy of the cluster. If the worker dies, the verdict is `unknown`. */
+  /**
+   * Runs a scenario in a worker process, on its own copy of the cluster. If the worker dies, the verdict is
+   * `unknown`.
+   */
   run: typeof runOnce;
   /** Deletes the shared copy of a cluster that no remaining run needs. */
   forget: (spec: LabSpec) => Promise<void>;
@@ -22,15 +25,23 @@ export interface Pool {
 
 export interface PoolOptions extends Pick<WorkerOptions, 'program'> {
   home: string;
-  /** If true, the first run on a cluster uses the cluster's usual folder, so that its snapshot remains for later commands. */
+  /**
+   * If true, the first run on a cluster uses the cluster's usual folder, so that its snapshot remains for
+   * later commands.
+   */
   keepsClusters: boolean;
 }
 
 interface PooledCluster {
-  /** The folder for the snapshot from which workers make their copies. `isShared` is true once the snapshot is there. */
+  /**
+   * The folder for the snapshot from which workers make their copies. `isShared` is true once the snapshot is
+   * there.
+   */
   shared: string;
   isShared: boolean;
-  /** Resolves when the first run has copied the cluster to the folder `shared`, or has ended without doing so. */
+  /**
+   * Resolves when the first run has copied the cluster to the folder `shared`, or has ended without doing so.
+   */
   building?: Promise<void> | undefined;
 }
 
@@ -82,7 +93,8 @@ export async function openPool({ home, program, keepsClusters }: PoolOptions): P
           ? spec.isTemporary === true && down(spec, { purge: false })
           : removeHome(ownFolder.home);
       await Promise.allSettled([cleaning]);
-      // If the first run failed to share its snapshot, let the next run try. Use a new folder, in case of a partial copy.
+      // If the first run failed to share its snapshot, let the next run try. Use a new folder, in case of a
+      // partial copy.
       if (isFirst && !cluster.isShared) Object.assign(cluster, { shared: newHome(), building: undefined });
       wakeWaitingRuns();
     }

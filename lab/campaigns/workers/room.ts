@@ -38,14 +38,15 @@ const reserveMib = 512;
 /** The memory for a worker process and its virtual switch. */
 const workerMib = 256;
 /**
- * Host cores needed for each virtual CPU when running in real time. In emulation, four machines keep two cores busy during a boot or a
- * takeover, and with fewer cores the measurement is not valid. With hardware virtualisation, the machines are idle most of the time.
+ * Host cores needed for each virtual CPU when running in real time. In emulation, four machines keep two
+ * cores busy during a boot or a takeover, and with fewer cores the measurement is not valid. With hardware
+ * virtualisation, the machines are idle most of the time.
  */
 const coresPerVcpu = { emulated: 0.5, virtualised: 0.25 };
 
 /**
- * Returns how many runs fit in parallel, assuming that each uses the largest of these clusters. The result is at least 1; whether that one
- * run fits is checked when it starts.
+ * Returns how many runs fit in parallel, assuming that each uses the largest of these clusters. The result is
+ * at least 1; whether that one run fits is checked when it starts.
  * @param requested the number that the user asked for; if undefined, enough runs to keep the free cores busy
  */
 export function jobsThatFit(

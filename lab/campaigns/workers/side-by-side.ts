@@ -7,8 +7,8 @@ export interface Schedule<Task> {
 }
 
 /**
- * Runs tasks in order, several at a time. After a task fails, no new task starts. The error is thrown once the running tasks have finished,
- * so that their results are kept.
+ * Runs tasks in order, several at a time. After a task fails, no new task starts. The error is thrown once
+ * the running tasks have finished, so that their results are kept.
  */
 export async function runInParallel<Task>(
   tasks: readonly Task[],

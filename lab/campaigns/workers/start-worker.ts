@@ -10,7 +10,9 @@ export interface WorkerOptions {
   program: URL;
   progress: Progress;
   signal: AbortSignal;
-  /** Called when the worker has copied the cluster's snapshot to `job.shared`, so that other runs can start. */
+  /**
+   * Called when the worker has copied the cluster's snapshot to `job.shared`, so that other runs can start.
+   */
   onShared: () => void;
 }
 
@@ -24,7 +26,8 @@ export async function runInWorker(
   { program, progress, signal, onShared }: WorkerOptions,
 ): Promise<FinishedRun | { died: string }> {
   if (signal.aborted) throw new InterruptedError();
-  // The worker gets its own session, so that it survives a signal to the whole process group and can still stop its machines.
+  // The worker gets its own session, so that it survives a signal to the whole process group and can still
+  // stop its machines.
   const child = spawn(process.execPath, nodeArguments(program), {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     serialization: 'advanced',

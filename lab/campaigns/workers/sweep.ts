@@ -22,8 +22,8 @@ export interface SweepWork {
 }
 
 /**
- * Runs all combinations. Run k of each combination has the same fault delay, so that only the settings differ.
- * If the lab of a combination does not come up, the sweep continues with the next one.
+ * Runs all combinations. Run k of each combination has the same fault delay, so that only the settings
+ * differ. If the lab of a combination does not come up, the sweep continues with the next one.
  * @returns true if the last lab was kept
  * @throws InterruptedError when the signal fires, after the labs are removed
  */

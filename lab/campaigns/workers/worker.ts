@@ -12,7 +12,10 @@ import { stopLimitMs, type Job, type Report } from './job.ts';
 
 type Load = (job: Job, signal: AbortSignal) => Promise<{ stack: Stack; scenario: Scenario }>;
 
-/** Main function of a worker process: receives one job from the parent `lab` command and runs it. Stops if the parent exits. */
+/**
+ * Main function of a worker process: receives one job from the parent `lab` command and runs it. Stops if the
+ * parent exits.
+ */
 export async function work(load: Load): Promise<void> {
   const stop = new AbortController();
   for (const event of ['disconnect', 'SIGTERM', 'SIGINT', 'SIGHUP'])
@@ -24,7 +27,10 @@ export async function work(load: Load): Promise<void> {
   if (job === undefined) return;
   const stopTimedOut = once(signal, 'abort').then(() => pause(stopLimitMs / 2, undefined, { ref: false }));
   const provider = qemuProvider({ ...job.provider, home: job.spec.home });
-  /** Above 0, this worker may destroy the cluster, because `runOnce` takes the cluster's lock before its first progress step. */
+  /**
+   * Above 0, this worker may destroy the cluster, because `runOnce` takes the cluster's lock before its first
+   * progress step.
+   */
   let stepsStarted = 0;
   const run = async (): Promise<void> => {
     const { home, name } = job.spec;
@@ -44,7 +50,8 @@ export async function work(load: Load): Promise<void> {
     await send({ kind: 'finished', run: await runOnce({ ...job.spec, stack, provider }, scenario, options) });
   };
   const { isTemporary = false } = job.spec;
-  // If the parent exits, give up a temporary cluster at once: nobody waits for the result, and the next command may need the cluster.
+  // If the parent exits, give up a temporary cluster at once: nobody waits for the result, and the next
+  // command may need the cluster.
   const abandoned = new Promise((resolve) => isTemporary && process.on('disconnect', resolve));
   await Promise.race([run().catch(sendFailure), stopTimedOut, abandoned]);
   // Normally the parent cleans up. If it has exited, the worker has to.

@@ -13,7 +13,10 @@ const everyRun = 'every run';
 const everyRunIfProblem = 'every run; reports show it only if it finds a problem';
 const yamlSteps = 'hunts, and scenarios in YAML';
 
-/** Describes every check for users, in Markdown. docs/checks.md is generated from it, and a test finds checks that are missing here. */
+/**
+ * Describes every check for users, in Markdown. docs/checks.md is generated from it, and a test finds checks
+ * that are missing here.
+ */
 export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   'no-acknowledged-write-lost': {
     question: 'Is every acknowledged write still there?',

@@ -3,7 +3,10 @@ import { callInWords, longestGapMs, type Application } from '../../results/clien
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { count, counted } from '../../util/text/counted.ts';
 
-/** Judges the calls of an application on all clients. The message lists the problems, the longest stall, then `extraFacts`. */
+/**
+ * Judges the calls of an application on all clients. The message lists the problems, the longest stall, then
+ * `extraFacts`.
+ */
 export function judgeCalls(
   who: string,
   applications: readonly Application[],

@@ -32,7 +32,10 @@ export interface AuditResult {
   firstRun: string | undefined;
 }
 
-/** Returns the findings as users see them: with suggested commands, the notes on the twin, and what lab.yaml accepts. */
+/**
+ * Returns the findings as users see them: with suggested commands, the notes on the twin, and what lab.yaml
+ * accepts.
+ */
 export async function auditCluster(opened: OpenedCluster, request: AuditRequest): Promise<AuditResult> {
   const { path, cwd, builtIn, stackArguments } = request;
   const answers = await askAboutConfigurations(opened.cluster, opened.tools);
@@ -67,8 +70,8 @@ function acceptancesOf({ accept = [], lineNumberOf }: LabConfig) {
 }
 
 /**
- * Derives the twin's stack (`subject`), with a note for each stand-in, i.e. a substitute for something that the twin cannot copy.
- * If no twin can be built, returns only a note with the reason.
+ * Derives the twin's stack (`subject`), with a note for each stand-in, i.e. a substitute for something that
+ * the twin cannot copy. If no twin can be built, returns only a note with the reason.
  */
 async function planTwin(
   opened: OpenedCluster,

@@ -84,7 +84,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** Returns a function that maps a finding's location to a path for CI. Findings inside an archive point at the archive itself. */
+/**
+ * Returns a function that maps a finding's location to a path for CI. Findings inside an archive point at the
+ * archive itself.
+ */
 function locator(path: string, cwd: string): Locate {
   const folder = statSync(path, { throwIfNoEntry: false })?.isFile() === true ? dirname(path) : path;
   return ({ file, line }) => {

@@ -42,7 +42,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** Returns the two newest runs with the latest run's scenario and stack, the older first. @throws UsageError if there are fewer */
+/**
+ * Returns the two newest runs with the latest run's scenario and stack, the older first.
+ * @throws UsageError if there are fewer
+ */
 async function newestRuns(context: CliContext, results: string): Promise<[string, string]> {
   const { runs, unreadable } = await openStore(results).read();
   noteUnreadable(context, unreadable);
@@ -107,7 +110,8 @@ async function loadAndCompareNights(
     return { night, runs: runs.filter(({ id }) => runIds.has(id)) };
   };
   const [first, second] = [withRuns(a), withRuns(b)];
-  // Read one record per set of software versions (`versionsDigest`), or none if all runs used the same versions.
+  // Read one record per set of software versions (`versionsDigest`), or none if all runs used the same
+  // versions.
   const runOfDigest = new Map([...first.runs, ...second.runs].map((run) => [run.versionsDigest, run.id]));
   const read = await versionsOf(store, runOfDigest.size > 1 ? runOfDigest.values() : []);
   const versions = new Map([...runOfDigest].map(([digest, run]) => [digest, read.get(run)]));

@@ -60,7 +60,9 @@ function words(list: readonly string[]): Values {
   return { kind: 'words', words: [...new Set(list)] };
 }
 
-/** The completions for each operand or option, by its name. A name gets the same completions in every command. */
+/**
+ * The completions for each operand or option, by its name. A name gets the same completions in every command.
+ */
 const valuesByName: Readonly<Record<string, Values>> = {
   stack: words(stacks.map((stack) => stack.name)),
   fault: words(namedFaults.map((fault) => fault.name)),

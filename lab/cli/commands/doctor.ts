@@ -35,9 +35,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const findings = await withProgress(context, options, async (progress) => {
         const { env, signal } = context;
         const host = thisHost(env);
-        // Only virtual time needs the compiler. Include it only for root, so that --fix does not fail for other users.
+        // Only virtual time needs the compiler. Include it only for root, so that --fix does not fail for
+        // other users.
         const compiler = host.root && (await lacksCompiler()) ? compilerRequirements : [];
-        // Install the packages for all users: after `sudo lab doctor --fix`, e.g. in CI, clusters are run by an ordinary user.
+        // Install the packages for all users: after `sudo lab doctor --fix`, e.g. in CI, clusters are run by
+        // an ordinary user.
         const wanted = [...requirements, ...compiler].map((each) => ({ ...each, who: 'everyone' as const }));
         if (options.fix === true && process.platform === 'linux')
           await ensureHostPackages({ host, env, folder: cacheFolder(env), progress, signal, wanted });

@@ -66,7 +66,8 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
   const ended = await endEverything();
   const failures: unknown[] = [];
   const deleted: string[] = [];
-  // Also check the labs of this folder one by one: they may have been moved here, or started with another XDG_RUNTIME_DIR.
+  // Also check the labs of this folder one by one: they may have been moved here, or started with another
+  // XDG_RUNTIME_DIR.
   const home = labsHome(context.cwd);
   const here = (await readdir(home).catch(() => [])).map((name) => join(home, name));
   const vagrantLabs = (await knownVagrantLabs()).map(({ directory }) => directory).filter(existsSync);
@@ -88,7 +89,9 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
   return { ended, deleted: [...new Set(deleted)] };
 }
 
-/** Deletes the labs of the working folder, and returns their names. Labs in other folders may still be needed. */
+/**
+ * Deletes the labs of the working folder, and returns their names. Labs in other folders may still be needed.
+ */
 async function purgeHere(home: string, vagrantLabs: readonly string[]): Promise<string[]> {
   const known = (await listLabs(home)).map((lab) => lab.description.name);
   const vagrantLabsHere = vagrantLabs.filter((each) => dirname(each) === home).map((each) => basename(each));

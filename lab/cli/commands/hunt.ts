@@ -43,8 +43,9 @@ import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
 /**
- * Tries run in parallel, so a hunt chooses the next one before the latest results are in. `lag` says how far behind it is: with a
- * lag of 4, try 10 is chosen from the results of tries 1 to 6. The minimum makes the hunt the same with 1, 2, 3 or 4 jobs.
+ * Tries run in parallel, so a hunt chooses the next one before the latest results are in. `lag` says how far
+ * behind it is: with a lag of 4, try 10 is chosen from the results of tries 1 to 6. The minimum makes the
+ * hunt the same with 1, 2, 3 or 4 jobs.
  */
 const minimumLag = 4;
 
@@ -277,7 +278,8 @@ async function runTries(
     return set.length === 0 ? undefined : { spec: await remedySpec(set), runner, setting: set.join(' and ') };
   };
   const place = { home: spec.home, inWorkers: true };
-  // Keep the snapshot of the cluster for later commands, but not the snapshots that are made to test remedies.
+  // Keep the snapshot of the cluster for later commands, but not the snapshots that are made to test
+  // remedies.
   await withRunner(context, { ...place, keepsClusters: true }, (runner) =>
     withRunner(context, { ...place, keepsClusters: false }, (remedyRunner) =>
       runHunt(hunt, {

@@ -10,7 +10,10 @@ import { withProgress } from '../terminal/progress.ts';
 import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
 
-/** Some faults expire even without `lab heal`. They last this long, or twice the time of --for if that is longer. */
+/**
+ * Some faults expire even without `lab heal`. They last this long, or twice the time of --for if that is
+ * longer.
+ */
 const minimumTtlMs = 900_000;
 
 export const examples: Examples = [
@@ -47,7 +50,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const proof = await withProgress(context, options, (progress) =>
         inject(spec, fault, node, { progress, signal: context.signal, holdMs }),
       );
-      const stands = holdMs === undefined; // Without --for, the fault stays in place after this command exits.
+      // Without --for, the fault stays in place after this command exits.
+      const stands = holdMs === undefined;
       const endsAfterSeconds = stands && fault.ttlMs !== undefined ? fault.ttlMs / 1000 : null;
       const canBeFenced =
         targets.fences &&

@@ -180,7 +180,10 @@ function ensureKnown(what: string, name: string | undefined, known: readonly str
   choiceOf([...new Set(known)].sort(), name, `unknown ${what}`);
 }
 
-/** Returns the longest stall of all windows of a run. A stall that went on into lab's final repair is given until then. */
+/**
+ * Returns the longest stall of all windows of a run. A stall that went on into lab's final repair is given
+ * until then.
+ */
 function longestStallOf(run: RunSummary): string {
   const seconds = worstOf([run, ...run.windows])?.stallSeconds ?? null;
   if (seconds === null) return '-';
@@ -222,7 +225,10 @@ function renderTable(topic: Topic, rows: readonly Row[], titled: boolean): strin
   return titled ? `${topic.toUpperCase()}\n${body}` : body;
 }
 
-/** Returns one row per edition. The article is the last column, because double-width characters in its title would break the alignment. */
+/**
+ * Returns one row per edition. The article is the last column, because double-width characters in its title
+ * would break the alignment.
+ */
 function editionRows({ name, article, editions }: StackRuns): Row[] {
   return editions.map((each) => ({
     name,
@@ -241,7 +247,9 @@ function cell(value: unknown): string {
 
 export type StackRuns = ReturnType<typeof stackRuns>;
 
-/** Returns the latest passed and the latest failed run of each edition. `runs` must be sorted oldest first. */
+/**
+ * Returns the latest passed and the latest failed run of each edition. `runs` must be sorted oldest first.
+ */
 export function stackRuns(stack: Stack, runs: readonly RunSummary[]) {
   const { name, title, article = null } = stack;
   const editions = stack.editions.map((edition) => {

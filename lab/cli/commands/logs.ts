@@ -70,7 +70,10 @@ async function logsOfFailedStart(
   );
 }
 
-/** Returns the last lines of a node's console and log files. The console is available even if the node does not respond. */
+/**
+ * Returns the last lines of a node's console and log files. The console is available even if the node does
+ * not respond.
+ */
 async function readLogs(
   lab: Lab,
   node: string,

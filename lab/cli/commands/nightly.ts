@@ -124,15 +124,18 @@ export function define(subcommand: Subcommand, context: CliContext): void {
   });
 }
 
-/** Returns the option that `lab baseline` needs to find this results folder; it does not read nightly.yaml. */
+/**
+ * Returns the option that `lab baseline` needs to find this results folder; it does not read nightly.yaml.
+ */
 function outFlag(context: CliContext, out: string): string {
   if (out === resolve(context.cwd, defaultOut)) return '';
   return ` --out ${shellQuote(displayPath(context, out))}`;
 }
 
 /**
- * Plans a new night, the rest of an interrupted night (--resume), or the failed runs of the newest night (--failed). `why` explains the
- * choice of provider. If --failed finds nothing to repeat, `prepared` is undefined and `why` says so.
+ * Plans a new night, the rest of an interrupted night (--resume), or the failed runs of the newest night
+ * (--failed). `why` explains the choice of provider. If --failed finds nothing to repeat, `prepared` is
+ * undefined and `why` says so.
  */
 async function prepareNight(
   context: CliContext,

@@ -125,7 +125,8 @@ async function scenarioOf(record: RunRecord, file: string | undefined, cwd: stri
   const found =
     file === undefined ? scenarios.find((each) => each.name === name) : await scenarioFrom(file, cwd);
   if (found?.name === name) return found;
-  // Older versions named a scenario.yaml just "scenario". Keep that name: the delay of the first fault is derived from it.
+  // Older versions named a scenario.yaml just "scenario". Keep that name: the delay of the first fault is
+  // derived from it.
   const hasLegacyName = name === 'scenario' && /\bscenario\.ya?ml$/i.test(file ?? '');
   if (found !== undefined && hasLegacyName) return { ...found, name };
   throw new UsageError(
@@ -165,7 +166,10 @@ async function labAsRecorded(
   };
 }
 
-/** Older records do not identify their cluster. It is taken to be the same one if it was created before the run. */
+/**
+ * Older records do not identify their cluster. It is taken to be the same one if it was created before the
+ * run.
+ */
 function hasRunOn({ lab, startedAt }: RunRecord, { createdAt }: KnownLab): boolean {
   return lab === null ? createdAt < startedAt : createdAt === lab.createdAt;
 }
@@ -187,7 +191,10 @@ function ensureSameVersions(
   }
 }
 
-/** Returns the emulated hardware of a run. Older records lack these values, and get the defaults that applied at the time. */
+/**
+ * Returns the emulated hardware of a run. Older records lack these values, and get the defaults that applied
+ * at the time.
+ */
 function hardwareOf({ host: { mips, flushMs } }: RunRecord): VirtualHardware {
   return VirtualHardware.parse(
     mips === undefined ? storedHardware({}) : { mips: Number(mips), flushMs: Number(flushMs) },
@@ -205,7 +212,8 @@ async function replayAll(context: CliContext, options: ReplayOptions, replay: Re
     runBatch(context, batchOptions, batch, records, progress),
   );
   const [record = null] = records;
-  const parting = record && firstDifferenceOf(recorded, record); // Where the two runs first diverge, if they do.
+  // Where the two runs first diverge, if they do.
+  const parting = record && firstDifferenceOf(recorded, record);
   const width = context.stdout.columns ?? 100;
   const lines = firstDifferenceLines(parting, width, { a: 'recorded', b: 'replayed' });
   printResult(context, options, { recorded: recorded.id, parting, record }, `\n${lines.join('\n')}`);

@@ -117,7 +117,10 @@ async function reportRuns(
   return exitCodeOf(records, missing);
 }
 
-/** Judges the runs in a sweep's folder again and regenerates the report of the sweep. @returns the exit code */
+/**
+ * Judges the runs in a sweep's folder again and regenerates the report of the sweep.
+ * @returns the exit code
+ */
 async function reportSweep(
   context: CliContext,
   options: GlobalOptions & { reports?: string },
@@ -141,7 +144,8 @@ async function reportSweep(
   const readable = await readRuns(context, folder, runs[at] ?? []);
   const judgedRuns = readable.map(({ record, directory }) => ({ record: judgedAgain(record), directory }));
   const records = judgedRuns.map(({ record }) => record);
-  // An older sweep.json lacks `plannedRuns`. Then expect the planned repeats (`blow.of`) for each combination that has a record.
+  // An older sweep.json lacks `plannedRuns`. Then expect the planned repeats (`blow.of`) for each combination
+  // that has a record.
   const stored = validJson(z.object({ plannedRuns: z.int() }), readOrEmpty(resolve(folder, 'sweep.json')));
   const combinations = new Set(records.map(({ settings }) => JSON.stringify(settings))).size;
   const planned = stored?.plannedRuns ?? combinations * (records[0]?.blow?.of ?? 1);

@@ -86,7 +86,10 @@ async function runOnNode(
   }
 }
 
-/** Passes a single argument to the node's shell unquoted, so that pipes work. Quotes each argument if there are several. */
+/**
+ * Passes a single argument to the node's shell unquoted, so that pipes work. Quotes each argument if there
+ * are several.
+ */
 export function commandLine(words: readonly string[]): string {
   const [only = ''] = words;
   return words.length === 1 ? only : words.map(shellQuote).join(' ');

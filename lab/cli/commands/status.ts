@@ -50,14 +50,17 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** Runs the health checks of a lab. If that is not possible, returns a single failed check with the reason. */
+/**
+ * Runs the health checks of a lab. If that is not possible, returns a single failed check with the reason.
+ */
 async function healthOf(lab: KnownLab, context: CliContext): Promise<Health> {
   const { signal } = context;
   try {
     const spec = await specOf(lab, context);
     using attached = await attach(spec, signal);
     const health = await spec.stack.health(attached, spec.settings, { thorough: false, signal });
-    // A cluster that has worked around a fault passes all health checks, so unhealed faults are checked separately.
+    // A cluster that has worked around a fault passes all health checks, so unhealed faults are checked
+    // separately.
     const faults = await activeFaults(attached, signal);
     return [...health, ...faults.map((each) => ({ what: 'no fault is left', ok: false, ...each }))];
   } catch (error) {

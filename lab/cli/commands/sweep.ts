@@ -64,7 +64,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (name, stackArg, _options, command) => {
       const options = command.optsWithGlobals();
       const scenario = await scenarioFrom(name, context.cwd);
-      // LAB_STACK is only a default, so unlike --stack it does not conflict with a stack given as an argument.
+      // LAB_STACK is only a default, so unlike --stack it does not conflict with a stack given as an
+      // argument.
       const stackFlag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
       const stack = oneStack(stackArg, stackFlag) ?? options.stack;
       const repeat = repeatOf(options.repeat);
@@ -134,7 +135,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** Estimates the total time of all runs if they run one at a time. `basis` names the source of the estimate. */
+/**
+ * Estimates the total time of all runs if they run one at a time. `basis` names the source of the estimate.
+ */
 function estimateTotal(
   { env }: CliContext,
   { stack, edition }: LabSpec,
@@ -158,7 +161,10 @@ function estimateTotal(
   };
 }
 
-/** Returns the spec of the sweep's lab. It uses lab.yaml, but has its own name so that the user's other labs are not touched. */
+/**
+ * Returns the spec of the sweep's lab. It uses lab.yaml, but has its own name so that the user's other labs
+ * are not touched.
+ */
 async function sweepLab(
   context: CliContext,
   options: GlobalOptions & ClusterOptions & { maxStall?: string | undefined },

@@ -128,7 +128,10 @@ function checkedProvider(given = 'virtualbox'): VagrantProvider {
   throw new UsageError(`${problem} ${inQuotes(given)}`, hint);
 }
 
-/** Returns the package mirrors of lab.yaml without credentials and without the proxy, because a Vagrantfile is often shared. */
+/**
+ * Returns the package mirrors of lab.yaml without credentials and without the proxy, because a Vagrantfile is
+ * often shared.
+ */
 function sourcesWithoutSecrets(source: PackageSource, cwd: string): Record<string, string> {
   return Object.fromEntries(
     Object.entries(sourceVariables({ ...source, proxy: undefined }, cwd)).map(([name, address]) => [
@@ -141,7 +144,8 @@ function sourcesWithoutSecrets(source: PackageSource, cwd: string): Record<strin
 /** @throws UsageError if no box is given and the platform has none */
 function chosenBox(options: BoxFlags, platform: Platform, provider: string, configured?: Box): Box {
   const { box: name, boxVersion: version, boxUrl: url } = options;
-  // The default box may be one that lab builds locally, without a version or URL. So --box-version and --box-url use the public box.
+  // The default box may be one that lab builds locally, without a version or URL. So --box-version and
+  // --box-url use the public box.
   const fallbackBox = version === undefined && url === undefined ? defaultBox : publicBox;
   const known = name === undefined ? (configured ?? fallbackBox(platform, provider)) : { name };
   if (known === undefined)

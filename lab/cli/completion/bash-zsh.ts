@@ -1,9 +1,10 @@
 import type { CommandModel, CompletionModel, Values } from './model.ts';
 
 /**
- * Returns the completion script for bash (see Programmable Completion in bash(1)). It also works with bash 3.2, which macOS ships. Folder
- * names are untrusted, so the script never passes them to `compgen -W`, which would expand `$(...)` in them. It also skips names with
- * special characters, because the shell would evaluate them when the user presses Enter. If nothing matches, bash offers files.
+ * Returns the completion script for bash (see Programmable Completion in bash(1)). It also works with bash
+ * 3.2, which macOS ships. Folder names are untrusted, so the script never passes them to `compgen -W`, which
+ * would expand `$(...)` in them. It also skips names with special characters, because the shell would
+ * evaluate them when the user presses Enter. If nothing matches, bash offers files.
  */
 export function renderBash(model: CompletionModel): string {
   return `# Completion of lab for bash:  source <(lab completion bash)
@@ -144,13 +145,19 @@ function zshCommand(values: Values | null): string {
   }
 }
 
-/** Returns the `compadd` command for these words. If any ends in "=", a value must follow, so none gets a trailing space. */
+/**
+ * Returns the `compadd` command for these words. If any ends in "=", a value must follow, so none gets a
+ * trailing space.
+ */
 function compadd(words: readonly string[]): string {
   const suffix = words.some((word) => word.endsWith('=')) ? "-S '' " : '';
   return `compadd ${suffix}-- ${words.map((word) => quotedWords([word])).join(' ')}`;
 }
 
-/** Returns a `case` branch for each option with a value. A flag is listed once, because it has the same completions in every command. */
+/**
+ * Returns a `case` branch for each option with a value. A flag is listed once, because it has the same
+ * completions in every command.
+ */
 function valueCases(model: CompletionModel, commandOf: (values: Values) => string): string {
   const cases = new Map<string, string>();
   for (const { flags, values } of [...model.globals, ...model.commands.flatMap(({ options }) => options)])
@@ -158,7 +165,10 @@ function valueCases(model: CompletionModel, commandOf: (values: Values) => strin
   return [...cases].map(([flags, command]) => `    ${flags}) ${command}; return ;;`).join('\n');
 }
 
-/** Returns a `case` pattern for the global options that take a value, so that the value is not taken for a command. */
+/**
+ * Returns a `case` pattern for the global options that take a value, so that the value is not taken for a
+ * command.
+ */
 function globalsWithValue({ globals }: CompletionModel): string {
   return globals.flatMap(({ flags, values }) => (values === null ? [] : flags)).join('|');
 }

@@ -60,7 +60,10 @@ export function clusterHash({ stack, ownStack, edition, settings, maxStallSecond
   return shortHash(JSON.stringify([ownStack?.plan ?? stack.name, edition, settings, maxStallSeconds]), 12);
 }
 
-/** The tries of two hunts can be combined only if all these values are equal. A missing cluster hash (older hunts) is ignored. */
+/**
+ * The tries of two hunts can be combined only if all these values are equal. A missing cluster hash (older
+ * hunts) is ignored.
+ */
 const identifyingValues: Readonly<Record<string, (hunt: Hunt) => string | undefined>> = {
   'the name': ({ name }) => name,
   '--set': ({ set }) => set.toSorted().join(' ') || 'none',
@@ -79,7 +82,10 @@ function differenceOf(hunts: readonly Hunt[], compared = identifyingValues): str
   })[0];
 }
 
-/** @throws UsageError if the stored hunt has another cluster or other options, so that its tries cannot be reused */
+/**
+ * @throws UsageError if the stored hunt has another cluster or other options, so that its tries cannot be
+ *   reused
+ */
 export function ensureSameHunt(stored: Hunt, asked: Hunt): void {
   const difference = differenceOf([stored, asked], {
     ...identifyingValues,
@@ -92,7 +98,10 @@ export function ensureSameHunt(stored: Hunt, asked: Hunt): void {
     );
 }
 
-/** Merges the shards of a hunt. @throws UsageError if they belong to different hunts, or a shard is given twice */
+/**
+ * Merges the shards of a hunt.
+ * @throws UsageError if they belong to different hunts, or a shard is given twice
+ */
 export function mergeShards(shards: readonly Hunt[]): Hunt {
   const [first] = shards;
   const difference = differenceOf(shards);

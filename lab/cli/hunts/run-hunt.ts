@@ -36,13 +36,19 @@ export interface HuntContext {
   /** If true, the steps that a finding does not need are removed after the search. */
   shrinks: boolean;
   cluster: HuntedCluster;
-  /** Returns the same cluster with settings that should prevent these violations; undefined if no such settings are known. */
+  /**
+   * Returns the same cluster with settings that should prevent these violations; undefined if no such
+   * settings are known.
+   */
   remedyFor: (violations: Violation[]) => Promise<(HuntedCluster & { setting: string }) | undefined>;
   progress: Progress;
   signal: AbortSignal;
 }
 
-/** Searches, then shrinks and confirms each finding. Updates `hunt` in place, so the results so far are kept even if this throws. */
+/**
+ * Searches, then shrinks and confirms each finding. Updates `hunt` in place, so the results so far are kept
+ * even if this throws.
+ */
 export async function runHunt(hunt: Hunt, context: HuntContext): Promise<void> {
   const slots = slotsFor(context.jobs);
   const run = stepsRunner(hunt, context, slots);
@@ -66,14 +72,16 @@ export async function runHunt(hunt: Hunt, context: HuntContext): Promise<void> {
           await slots.untilFree();
           const hasTime =
             earlierSeconds + (performance.now() - beganMs) / 1000 < (hunt.limit.seconds ?? Infinity);
-          // Past the time limit, continue only with tries whose outcome is already stored, as in a resumed hunt.
+          // Past the time limit, continue only with tries whose outcome is already stored, as in a resumed
+          // hunt.
           return next <= (hunt.limit.tries ?? Infinity) && (hasTime || keyOf('', steps) in hunt.runs);
         },
       },
       tries,
     );
   } finally {
-    // Keep the stored tries too: a hunt resumed with a lower limit or another version of lab may not revisit them all.
+    // Keep the stored tries too: a hunt resumed with a lower limit or another version of lab may not revisit
+    // them all.
     const oldAndNew = [...hunt.tries, ...tries.filter((each) => each !== undefined)];
     hunt.tries = [...new Map(oldAndNew.map((each) => [keyOf('', each.steps), each])).values()];
     hunt.findings = findingsIn(hunt.tries);
@@ -87,7 +95,8 @@ export async function runHunt(hunt: Hunt, context: HuntContext): Promise<void> {
     hunt.findings.flatMap((finding, n) => [
       run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(async (replay) => {
         const first = hunt.runs[keyOf('', finding.steps)];
-        // Compare the replay with the first run. If their record schemas differ, the digests cannot be compared: use a fresh run instead.
+        // Compare the replay with the first run. If their record schemas differ, the digests cannot be
+        // compared: use a fresh run instead.
         const reference =
           first?.recordSchema === replay.recordSchema
             ? first
@@ -114,8 +123,9 @@ function keyOf(variant: string, steps: readonly Step[]): string {
 }
 
 /**
- * Returns a function that runs a sequence of steps, or returns the stored outcome if the sequence has run before.
- * `variant` tells runs of the same steps apart, e.g. `finding-1` for the replay of a finding. It is '' for an ordinary try.
+ * Returns a function that runs a sequence of steps, or returns the stored outcome if the sequence has run
+ * before. `variant` tells runs of the same steps apart, e.g. `finding-1` for the replay of a finding. It is
+ * '' for an ordinary try.
  */
 function stepsRunner(hunt: Hunt, { folder, cluster, progress, signal }: HuntContext, slots: Slots) {
   const started = new Map<string, Promise<Outcome>>();
@@ -141,7 +151,8 @@ function stepsRunner(hunt: Hunt, { folder, cluster, progress, signal }: HuntCont
       if (cannotComeUp(record) && spec === cluster.spec)
         throw new InfrastructureError(record.broken ?? '', `its logs are in ${directory}`);
       const found = outcomeOf(record, steps);
-      // Keep a try's files only if it broke something (`harm`), was inconclusive (`doubt`) or had unavoidable harm (`excused`).
+      // Keep a try's files only if it broke something (`harm`), was inconclusive (`doubt`) or had unavoidable
+      // harm (`excused`).
       if (isFinding || (found.harm ?? found.doubt ?? found.excused) !== undefined)
         await runner.writePage(record, directory);
       else await rm(runFolder, { recursive: true });
@@ -155,7 +166,8 @@ function stepsRunner(hunt: Hunt, { folder, cluster, progress, signal }: HuntCont
   return (title: string, steps: Step[], variant = '', on = cluster): Promise<Outcome> => {
     const key = keyOf(variant, steps);
     const stored = hunt.runs[key];
-    // An inconclusive run is repeated, because its cause, such as a full disk, may be gone when the hunt resumes.
+    // An inconclusive run is repeated, because its cause, such as a full disk, may be gone when the hunt
+    // resumes.
     if (stored !== undefined && stored.doubt === undefined) return Promise.resolve(stored);
     const outcome = started.get(key) ?? slots.use(() => measure(title, steps, variant, on));
     started.set(key, outcome);

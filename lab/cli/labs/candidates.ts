@@ -4,8 +4,8 @@ import { kernelOfLastStart } from '../../machines/host/started.ts';
 import { findRivals, warningOf } from '../../providers/virtualbox/rivals.ts';
 
 /**
- * Checks the providers that use Vagrant, and returns the preferred one first. If Vagrant is installed, this takes a few seconds,
- * mostly for Vagrant to start.
+ * Checks the providers that use Vagrant, and returns the preferred one first. If Vagrant is installed, this
+ * takes a few seconds, mostly for Vagrant to start.
  * @param wanted the provider that the user chose; all of its missing requirements are listed
  */
 export async function vagrantCandidates(
@@ -31,8 +31,8 @@ export async function vagrantCandidates(
   const version = virtualbox.version === undefined ? [] : [`VirtualBox ${virtualbox.version}`];
   const otherHypervisors = await rivals();
   const lastWorkingKernel = await kernelOfLastStart('virtualbox', env);
-  // Do not warn about the KVM module if VirtualBox is unusable anyway, or has already worked under this kernel: some versions
-  // of VirtualBox can coexist with KVM.
+  // Do not warn about the KVM module if VirtualBox is unusable anyway, or has already worked under this
+  // kernel: some versions of VirtualBox can coexist with KVM.
   if (!virtualbox.usable || lastWorkingKernel === kernelRelease()) delete otherHypervisors.kvmModule;
   const warning = warningOf(otherHypervisors);
   // In WSL, do not offer VirtualBox unless it has worked here. A user who asks for it may still try.

@@ -119,7 +119,9 @@ export function labJsonSchema(): z.core.JSONSchema.BaseSchema {
   return { ...z.toJSONSchema(Config.extend({ boxes }), { io: 'input' }), title: 'lab.yaml' };
 }
 
-/** Returns the provider that the user chose. `--provider` overrides LAB_PROVIDER, which overrides lab.yaml. */
+/**
+ * Returns the provider that the user chose. `--provider` overrides LAB_PROVIDER, which overrides lab.yaml.
+ */
 export function askedProvider(
   options: Pick<GlobalOptions, 'provider'>,
   env: CliContext['env'],

@@ -22,7 +22,10 @@ export async function listLabs(home: string): Promise<KnownLab[]> {
   return await readLabs(home, (lab) => isRunning(home, lab));
 }
 
-/** Returns the names of the labs that have machines but no lab.json: their first start is under way, has failed or was killed. */
+/**
+ * Returns the names of the labs that have machines but no lab.json: their first start is under way, has
+ * failed or was killed.
+ */
 export async function unfinishedLabs(home: string, wanted?: string): Promise<string[]> {
   const names: string[] = [];
   for (const name of await readdir(home).catch(() => []))
@@ -61,7 +64,10 @@ export async function isRunning(
   return await runsOnVagrant(home, lab.name, hypervisor);
 }
 
-/** Returns the provider of a lab's machines, even if the lab is only half built; undefined if its folder has no machines. */
+/**
+ * Returns the provider of a lab's machines, even if the lab is only half built; undefined if its folder has
+ * no machines.
+ */
 export async function providerOfLab(home: string, name: string): Promise<ProviderName | undefined> {
   const directory = labDirectory(home, name);
   const description = await readLabJson(directory);
@@ -79,7 +85,10 @@ function indexFolder(env: NodeJS.ProcessEnv): string {
   return join(stateFolder(env), 'folders');
 }
 
-/** Adds a home (a `.lab` folder, which holds labs) to the index, so that `lab prune` finds it from any working folder. */
+/**
+ * Adds a home (a `.lab` folder, which holds labs) to the index, so that `lab prune` finds it from any working
+ * folder.
+ */
 export async function rememberHome({ env }: Pick<CliContext, 'env'>, home: string): Promise<void> {
   const name = shortHash(home, 16);
   const file = join(indexFolder(env), name);
@@ -92,7 +101,10 @@ export async function rememberHome({ env }: Pick<CliContext, 'env'>, home: strin
   }
 }
 
-/** Returns all existing `.lab` folders, from the working folder and from the index. Drops deleted ones from the index. */
+/**
+ * Returns all existing `.lab` folders, from the working folder and from the index. Drops deleted ones from
+ * the index.
+ */
 export async function knownHomes({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>): Promise<string[]> {
   const index = indexFolder(env);
   const homes = new Set([labsHome(cwd)]);

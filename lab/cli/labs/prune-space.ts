@@ -16,7 +16,9 @@ interface DiskUsage {
   path: string;
   bytes: number;
   usedAt: Date;
-  /** Why it cannot be deleted, e.g. `running` or `needed by <folder of a cluster>`; null if nothing uses it. */
+  /**
+   * Why it cannot be deleted, e.g. `running` or `needed by <folder of a cluster>`; null if nothing uses it.
+   */
   inUse: string | null;
 }
 
@@ -51,7 +53,10 @@ export interface Space {
   images: WithDecision<CachedImage>[];
 }
 
-/** Lists the frozen clusters of all folders and the cached images, and deletes the selected ones. Anything in use is kept. */
+/**
+ * Lists the frozen clusters of all folders and the cached images, and deletes the selected ones. Anything in
+ * use is kept.
+ */
 export async function pruneSpace(context: CliContext, request: SpaceRequest): Promise<Space> {
   const now = Date.now();
   const willBeDeleted = (isRequested: boolean, { inUse, usedAt }: DiskUsage): boolean =>
@@ -70,7 +75,10 @@ export async function pruneSpace(context: CliContext, request: SpaceRequest): Pr
   return { frozen, images };
 }
 
-/** Lists the QEMU clusters in these folders. Vagrant clusters are skipped, because the hypervisor manages their disks. */
+/**
+ * Lists the QEMU clusters in these folders. Vagrant clusters are skipped, because the hypervisor manages
+ * their disks.
+ */
 async function savedClusters(homes: readonly string[]): Promise<SavedCluster[]> {
   const open = await openFiles();
   const clusters: SavedCluster[] = [];
@@ -104,7 +112,10 @@ async function whyInUse(home: string, name: string, open: ReadonlySet<string>): 
   return (await isClusterRunning(home, name, open)) ? 'running' : null;
 }
 
-/** Also checks for open files, because `isRunning` misses clusters started with another XDG_RUNTIME_DIR, e.g. by cron. */
+/**
+ * Also checks for open files, because `isRunning` misses clusters started with another XDG_RUNTIME_DIR, e.g.
+ * by cron.
+ */
 async function isClusterRunning(home: string, name: string, open: ReadonlySet<string>): Promise<boolean> {
   if (await isRunning(home, { name, provider: 'qemu' })) return true;
   const path = labDirectory(home, name);
@@ -116,8 +127,8 @@ const kinds = { images: 'system image', bases: 'base machine', boxes: 'Vagrant b
 const deletionPrefix = '.removing-';
 
 /**
- * Lists the images in the cache. An image is in use if a running or frozen cluster is based on it, or if a process has it open. While a
- * command uses a cluster or builds an image, all images count as in use.
+ * Lists the images in the cache. An image is in use if a running or frozen cluster is based on it, or if a
+ * process has it open. While a command uses a cluster or builds an image, all images count as in use.
  * @param clusters the clusters that are not being deleted
  */
 async function cachedImages(cache: string, clusters: readonly SavedCluster[]): Promise<CachedImage[]> {

@@ -29,7 +29,8 @@ import { readClientFiles } from '../../run/writers/client-files.ts';
 import { standInText } from '../../results/cluster/twin-facts.ts';
 
 /**
- * Checks that this host has the programs, memory and disk space for the lab, and installs missing programs if possible.
+ * Checks that this host has the programs, memory and disk space for the lab, and installs missing programs if
+ * possible.
  * @throws HostError if the provider cannot run this lab, or with a list of everything that is still missing
  */
 export async function prepareHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
@@ -85,7 +86,8 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
       ? kernelOfCachedImage(cache) !== undefined
       : await imageIsBuilt(cache, platformOf(spec.stack, spec.edition, spec.settings)),
   };
-  // Versions are checked only for a new lab, because an existing lab has already worked with the installed programs.
+  // Versions are checked only for a new lab, because an existing lab has already worked with the installed
+  // programs.
   const outdated = existingLab === undefined ? (await findRequirements(host)).filter(isOutdated) : [];
   const unusable = [...missing, ...outdated.map(({ requirement }) => requirement)].map(({ name }) => name);
   const obstacles = [
@@ -105,8 +107,8 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
 /** @param unusable names of programs that are missing or too old */
 async function namespaceProblems(host: HostKind, unusable: readonly string[]): Promise<Warning[]> {
   const refusal = unusable.includes('unshare') ? undefined : await namespaceRefusal(host);
-  // Without newuidmap this test always fails, and the missing program is already reported. In that case, report the failure
-  // only if a host setting must be changed too, i.e. if the remedy is a `sudo` command.
+  // Without newuidmap this test always fails, and the missing program is already reported. In that case,
+  // report the failure only if a host setting must be changed too, i.e. if the remedy is a `sudo` command.
   if (refusal === undefined || (unusable.includes('newuidmap') && !refusal.remedy.startsWith('sudo ')))
     return [];
   return [{ why: `the system image cannot be built: ${refusal.why}`, hint: refusal.remedy }];

@@ -32,7 +32,10 @@ import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
 
 /** Options that choose the stack and its settings. */
 export interface ClusterOptions extends ApplicationOptions {
-  /** Settings of a run that is being repeated. They override lab.yaml and `recommended=on`; unknown settings are ignored. */
+  /**
+   * Settings of a run that is being repeated. They override lab.yaml and `recommended=on`; unknown settings
+   * are ignored.
+   */
   recorded?: LabDescription['settings'];
   stack?: string | undefined;
   edition?: string | undefined;
@@ -57,7 +60,8 @@ export interface RequestedLab {
 const editions: readonly Edition[] = ['period', 'current'];
 
 /**
- * Returns stack, edition and settings from the command line, the environment and lab.yaml, in this order of precedence.
+ * Returns stack, edition and settings from the command line, the environment and lab.yaml, in this order of
+ * precedence.
  * @throws UsageError for an invalid value or an unknown name
  */
 export async function planRequest(context: CliContext, asked: ClusterOptions): Promise<PlanRequest> {
@@ -68,8 +72,8 @@ export async function planRequest(context: CliContext, asked: ClusterOptions): P
 }
 
 /**
- * Returns the lab that `lab up` or `lab scenario` should use. A running lab keeps its settings unless the user gives others.
- * `inherited` lists the settings that it keeps, as arguments for --set.
+ * Returns the lab that `lab up` or `lab scenario` should use. A running lab keeps its settings unless the
+ * user gives others. `inherited` lists the settings that it keeps, as arguments for --set.
  */
 export async function labRequest(
   context: CliContext,
@@ -115,7 +119,8 @@ export async function labRequest(
 
 /**
  * Chooses the provider of a lab. An existing lab keeps its provider.
- * @throws UsageError if the user asks for another provider, which could not reach the machines of the existing lab
+ * @throws UsageError if the user asks for another provider, which could not reach the machines of the
+ *   existing lab
  */
 async function chooseProvider(
   { cwd, env }: CliContext,
@@ -145,7 +150,10 @@ function chooseLab<L extends DescribedLab>(
   return labs.find(({ description: { name, ownStack } }) => name === wanted || ownStack?.file === file);
 }
 
-/** Finds the lab that `lab ssh` or `lab logs` looks at. Unlike `existingLab`, it also finds one whose start hangs or has failed. */
+/**
+ * Finds the lab that `lab ssh` or `lab logs` looks at. Unlike `existingLab`, it also finds one whose start
+ * hangs or has failed.
+ */
 export async function labToInspect(context: CliContext, options: GlobalOptions): Promise<DescribedLab> {
   const home = labsHome(context.cwd);
   const wanted = options.name ?? (await readConfig(context.cwd)).stack;
@@ -221,7 +229,10 @@ function requestsNoChange(asked: ClusterOptions, config: LabConfig, chosen: Chos
   );
 }
 
-/** The settings and edition in lab.yaml apply only to the stack that it names. If it names no stack, they apply to every stack. */
+/**
+ * The settings and edition in lab.yaml apply only to the stack that it names. If it names no stack, they
+ * apply to every stack.
+ */
 function appliesTo(config: LabConfig, { stack, ownStack }: ChosenStack): boolean {
   return [undefined, stack.name, ownStack?.file, ownStack && basename(ownStack.file)].includes(config.stack);
 }

@@ -8,7 +8,9 @@ import type { PlanRequest } from '../labs/request.ts';
 import { printNote } from '../output.ts';
 import { askAboutConfigurations, openCluster } from './open-cluster.ts';
 
-/** Audits the configuration files of a stack. If they cannot be read, prints a note and returns no findings. */
+/**
+ * Audits the configuration files of a stack. If they cannot be read, prints a note and returns no findings.
+ */
 export async function auditStack(request: PlanRequest, context: CliContext): Promise<{ id: string }[]> {
   const { stack, settings } = request;
   await stack.audit?.();

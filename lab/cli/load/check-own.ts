@@ -87,8 +87,9 @@ const stageMembers = Object.keys({
 } satisfies Record<keyof Stage, true>);
 
 /**
- * Finds typos such as `stage.basline()` in a scenario's `run` function, and returns a message for each. It searches the source
- * text, because calling `run` could have side effects, so it misses indirect uses of the stage.
+ * Finds typos such as `stage.basline()` in a scenario's `run` function, and returns a message for each. It
+ * searches the source text, because calling `run` could have side effects, so it misses indirect uses of the
+ * stage.
  */
 export function unknownStageMembers({ run }: Pick<Scenario, 'run'>): string[] {
   return [...new Set(membersUsedIn(run.toString()))]

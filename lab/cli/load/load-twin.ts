@@ -21,7 +21,10 @@ export async function loadTwin(path: string, context: CliContext): Promise<Stack
   return await twinFrom(await openCluster(await collect(path), context), path, context.cwd);
 }
 
-/** Builds a twin. The lab.yaml among the cluster's files sets its defaults; the one in the working folder overrides them. */
+/**
+ * Builds a twin. The lab.yaml among the cluster's files sets its defaults; the one in the working folder
+ * overrides them.
+ */
 export async function twinFrom(
   { cluster, own: clusterYaml, config, tools }: OpenedCluster,
   path: string,

@@ -21,10 +21,16 @@ export interface OpenedCluster {
   tools: Tools;
 }
 
-/** Caches the tools' results in memory. The same request recurs because servers and variants of a cluster share most files. */
+/**
+ * Caches the tools' results in memory. The same request recurs because servers and variants of a cluster
+ * share most files.
+ */
 const answers = new Map<string, Promise<unknown>>();
 
-/** Parses the files of a user's cluster. The tools (drbdadm, Corosync and Pacemaker's) are downloaded only if a file needs them. */
+/**
+ * Parses the files of a user's cluster. The tools (drbdadm, Corosync and Pacemaker's) are downloaded only if
+ * a file needs them.
+ */
 export async function openCluster(collected: Collected, context: CliContext): Promise<OpenedCluster> {
   const config = await readConfig(context.cwd);
   const text = collected.sources.find(({ kind }) => kind === 'lab.yaml')?.text;
@@ -34,7 +40,8 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
     const machine = vagrantMachine(context, config, whyVmNeeded);
     const cluster = await withMachineTools(context, machine, async (tools) => {
       const read = await readCluster(collected, tools);
-      // Run the audit's queries now to cache their results, because the machine is already deleted when the audit needs them.
+      // Run the audit's queries now to cache their results, because the machine is already deleted when the
+      // audit needs them.
       await askAboutConfigurations(read, tools);
       return read;
     });

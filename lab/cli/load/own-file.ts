@@ -14,7 +14,10 @@ export function isPath(text: string): boolean {
 
 export type OwnExports = Readonly<Record<string, unknown>>;
 
-/** Returns the exports of a user's file. @throws UsageError if there is no such file, or it cannot be loaded */
+/**
+ * Returns the exports of a user's file.
+ * @throws UsageError if there is no such file, or it cannot be loaded
+ */
 export async function ownExports(file: string): Promise<OwnExports> {
   if (!existsSync(file))
     throw new UsageError(`there is no file ${file}`, "'lab list' shows the built-in stacks and scenarios");

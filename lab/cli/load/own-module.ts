@@ -12,13 +12,17 @@ const codeRoot = fileURLToPath(new URL('../../..', import.meta.url));
 const isCompiled = import.meta.url.endsWith('.js');
 const project = isCompiled ? sourcesOf(dirname(codeRoot)) : codeRoot;
 
-/** Matches imports such as `failover-lab` and `failover-lab/lab/scenario.ts`, and the same with `lab`, the package's former name. */
+/**
+ * Matches imports such as `failover-lab` and `failover-lab/lab/scenario.ts`, and the same with `lab`, the
+ * package's former name.
+ */
 const packagePath = /^(?:failover-)?lab(?:\/(.+))?$/;
 
 /**
- * Imports a user's JavaScript or TypeScript file from any folder. Its imports of lab, by path or by package name, resolve to the modules
- * that are already running, not to a second copy.
- * @throws UsageError with file and line, for a syntax error, a missing import or an error that the file throws
+ * Imports a user's JavaScript or TypeScript file from any folder. Its imports of lab, by path or by package
+ * name, resolve to the modules that are already running, not to a second copy.
+ * @throws UsageError with file and line, for a syntax error, a missing import or an error that the file
+ *   throws
  */
 export async function importOwnModule(file: string): Promise<Record<string, unknown>> {
   // Load esbuild only here, so that other commands start faster.
@@ -42,7 +46,8 @@ const require = requireOfLab(${JSON.stringify(pathToFileURL(file).href)});`,
   }).catch((error: unknown) => {
     throw new UsageError(describeBuildError(error as Error, file));
   });
-  // Source maps make stack traces show the user's own lines. Node applies them only to files, so the bundle is written to disk.
+  // Source maps make stack traces show the user's own lines. Node applies them only to files, so the bundle
+  // is written to disk.
   process.setSourceMapsEnabled(true);
   const folder = await mkdtemp(join(tmpdir(), 'lab-own-'));
   try {
@@ -72,7 +77,9 @@ function describeBuildError({ errors = [], message }: Error & Partial<BuildFailu
   return `${resolve(place)}, line ${line}: ${first.text}`;
 }
 
-/** Keeps lab and node_modules out of the bundle, and makes `import.meta` refer to the user's original file. */
+/**
+ * Keeps lab and node_modules out of the bundle, and makes `import.meta` refer to the user's original file.
+ */
 const userModulesPlugin: Plugin = {
   name: 'own modules',
   setup(bundler) {
@@ -109,7 +116,9 @@ const userModulesPlugin: Plugin = {
 /** Marks the plugin's own calls to `bundler.resolve`, so that `onResolve` does not recurse. */
 const ownRequest = Symbol('asked');
 
-/** Resolves an import by package name to a file of the running copy of lab; undefined for any other import. */
+/**
+ * Resolves an import by package name to a file of the running copy of lab; undefined for any other import.
+ */
 function exportedFile(request: string): string | undefined {
   const match = packagePath.exec(request);
   if (match === null) return undefined;
@@ -118,7 +127,10 @@ function exportedFile(request: string): string | undefined {
   return runningFile(join(project, path)) ?? runningFile(join(project, 'lab', path));
 }
 
-/** Returns the file that is executed for a source file of lab, usually its compiled copy in dist/; undefined if there is none. */
+/**
+ * Returns the file that is executed for a source file of lab, usually its compiled copy in dist/; undefined
+ * if there is none.
+ */
 function runningFile(path: string): string | undefined {
   const relativePath = relative(project, path)
     .replaceAll(sep, '/')
@@ -143,7 +155,10 @@ function isLabCode(path: string): boolean {
   return (isCompiled && path.startsWith(codeRoot)) || runningFile(path) !== undefined;
 }
 
-/** Returns the folder with lab's sources. If lab was compiled into a per-user folder, the link `sources` there points to the checkout. */
+/**
+ * Returns the folder with lab's sources. If lab was compiled into a per-user folder, the link `sources` there
+ * points to the checkout.
+ */
 function sourcesOf(folder: string): string {
   const link = join(folder, 'sources');
   return existsSync(link) ? realpathSync(link) : folder;

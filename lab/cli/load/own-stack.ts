@@ -91,7 +91,8 @@ const StackShape = strictShape({
 
 /**
  * Looks up or loads a stack.
- * @param text the name of a built-in stack, the path of a stack file, or the path of a folder or archive with a cluster's files
+ * @param text the name of a built-in stack, the path of a stack file, or the path of a folder or archive with
+ *   a cluster's files
  * @param namedIn the configuration file that contains `text`; undefined if `text` comes from the command line
  */
 export async function stackFrom(text: string, context: CliContext, namedIn?: string): Promise<ChosenStack> {
@@ -113,8 +114,10 @@ export async function stackAt(path: string, context: CliContext): Promise<Stack>
 }
 
 /**
- * Loads the `stack` that a file exports, and tests it by generating the plan of each edition with the default settings.
- * @throws UsageError if there is no such file, it cannot be loaded, or the stack is incomplete or contradicts itself
+ * Loads the `stack` that a file exports, and tests it by generating the plan of each edition with the default
+ * settings.
+ * @throws UsageError if there is no such file, it cannot be loaded, or the stack is incomplete or contradicts
+ *   itself
  */
 export async function loadStack(file: string, exported?: OwnExports): Promise<Stack> {
   const stack = checkedExport(file, 'stack', exported ?? (await ownExports(file)), StackShape) as Stack;
@@ -158,7 +161,8 @@ function problemsOf(stack: Stack, edition: Edition): string[] {
 
 function defaultPlan(stack: Stack, edition: Edition): Plan {
   const secrets = Object.fromEntries(stack.secretNames.map((name) => [name, `<${name}>`]));
-  // Skip validation: a twin's defaults come from the user's files and may conflict, and the user can still correct them with --set.
+  // Skip validation: a twin's defaults come from the user's files and may conflict, and the user can still
+  // correct them with --set.
   return stack.plan(edition, resolveSettings({ ...stack, validate: () => [] }, edition, {}), secrets);
 }
 

@@ -33,13 +33,16 @@ const topology: Topology = {
 };
 
 /**
- * In the virtual machine, the sandbox uses the machine's own root file system, bind-mounted at /mnt. hacluster gets uid 0, as in the
- * sandbox on a host, because crmsh changes the owner of its log to hacluster.
+ * In the virtual machine, the sandbox uses the machine's own root file system, bind-mounted at /mnt.
+ * hacluster gets uid 0, as in the sandbox on a host, because crmsh changes the owner of its log to hacluster.
  */
 const machineSetup = String.raw`mount --bind / /mnt &&
   sed -i -E 's/^hacluster:x:[0-9]+:[0-9]+/hacluster:x:0:0/; s/^haclient:x:[0-9]+/haclient:x:0/' /etc/passwd /etc/group`;
 
-/** Returns the reason why the audit's tools must run in a virtual machine; undefined if they can run on this host. */
+/**
+ * Returns the reason why the audit's tools must run in a virtual machine; undefined if they can run on this
+ * host.
+ */
 export function whyToolsNeedVm(
   { platform, arch }: Pick<NodeJS.Process, 'platform' | 'arch'>,
   env: CliContext['env'],
@@ -52,8 +55,9 @@ export function whyToolsNeedVm(
 export type WithMachine = (work: (machine: Machine) => Promise<void>) => Promise<void>;
 
 /**
- * Calls `work` with tools whose results are cached. The first cache miss starts a virtual machine, which runs until `work` is done. The
- * cache is needed because most commands read a twin's files again, and should not have to wait for a boot.
+ * Calls `work` with tools whose results are cached. The first cache miss starts a virtual machine, which runs
+ * until `work` is done. The cache is needed because most commands read a twin's files again, and should not
+ * have to wait for a boot.
  */
 export async function withMachineTools<T>(
   { env, signal }: Pick<CliContext, 'env' | 'signal'>,
@@ -65,7 +69,10 @@ export async function withMachineTools<T>(
   const finished = new Promise<void>((resolve) => (finish = resolve));
   let machineLifetime: Promise<void> | undefined;
   let machine: Promise<Machine> | undefined;
-  /** Runs one request at a time, so that a duplicate hits the cache, and time spent queueing cannot cause a timeout. */
+  /**
+   * Runs one request at a time, so that a duplicate hits the cache, and time spent queueing cannot cause a
+   * timeout.
+   */
   let queue = Promise.resolve('');
   const start = (): Promise<Machine> =>
     new Promise((resolve, reject) => {
@@ -85,7 +92,8 @@ export async function withMachineTools<T>(
       if (cached !== undefined) return cached;
       machine ??= start();
       const { stdout } = await (await machine).exec(line, { input, signal, timeoutMs: 600_000 });
-      // Do not cache a timeout, which may just mean that the host was busy. The text comes from the tools' Python wrappers.
+      // Do not cache a timeout, which may just mean that the host was busy. The text comes from the tools'
+      // Python wrappers.
       if (stdout.includes(' timed out after ')) return stdout;
       // Keep other users out of the cache, because the results quote the cluster's configuration files.
       await makeFolder(folder, { mode: 0o700 });
@@ -111,7 +119,10 @@ async function deleteOldAnswers(folder: string): Promise<void> {
   }
 }
 
-/** Returns a function that starts a temporary Vagrant machine. It runs the same system image as twins, which has all the tools. */
+/**
+ * Returns a function that starts a temporary Vagrant machine. It runs the same system image as twins, which
+ * has all the tools.
+ */
 export function vagrantMachine(context: CliContext, config: LabConfig, why: string): WithMachine {
   const { env, signal } = context;
   const home = join(cacheFolder(env), 'audit');

@@ -5,7 +5,10 @@ import { sameSettings } from '../../results/nights/night.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { scenarios, stacks } from '../registry.ts';
 
-/** Returns the known failure of a cell, provided that it runs a built-in scenario on a built-in stack with its default settings. */
+/**
+ * Returns the known failure of a cell, provided that it runs a built-in scenario on a built-in stack with its
+ * default settings.
+ */
 export function builtInFailureOf({
   cell,
   stack,

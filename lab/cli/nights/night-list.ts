@@ -105,7 +105,8 @@ function textOf(data: ReturnType<typeof planSummary>): string {
 }
 
 /**
- * Returns the command with which a CI job starts lab: a relative path if lab is inside `cwd`, otherwise `lab` from PATH.
+ * Returns the command with which a CI job starts lab: a relative path if lab is inside `cwd`, otherwise `lab`
+ * from PATH.
  * @param script path of the script that Node is running; may be a symbolic link
  */
 export function commandInJobs(cwd: string, script: string | undefined): string {
@@ -128,7 +129,9 @@ function shardsOf(options: NightOptions, labs: number, cells: number): number {
   );
 }
 
-/** Returns the options to pass to every CI job, so that all shards plan the same night, with the same seed. */
+/**
+ * Returns the options to pass to every CI job, so that all shards plan the same night, with the same seed.
+ */
 function optionsForJobs(options: NightOptions, { seed }: PreparedNight['night']): string[] {
   const passedOn = [
     'config',

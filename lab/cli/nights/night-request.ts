@@ -64,7 +64,10 @@ function listOf(text: string | undefined, flag: string): string[] | undefined {
   return [...new Set(names)];
 }
 
-/** Opens the provider named by `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, or else the best provider on this host. */
+/**
+ * Opens the provider named by `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, or else the best provider
+ * on this host.
+ */
 export async function nightProvider(
   context: CliContext,
   options: GlobalOptions,
@@ -76,7 +79,8 @@ export async function nightProvider(
     (fromNightlyYaml === undefined ? undefined : { name: fromNightlyYaml, why: `from ${nightlyFile}` }) ??
     askedProvider(options, context.env, labConfig) ??
     bestProvider(await vagrantCandidates(context.env));
-  // Choose virtual or real time once, so that the night's new and existing clusters all use the same kind of time.
+  // Choose virtual or real time once, so that the night's new and existing clusters all use the same kind of
+  // time.
   const time =
     options.time ??
     (choice.name === 'qemu'
@@ -131,7 +135,8 @@ export async function loadUserFiles(request: NightRequest, context: CliContext, 
     const stack = await stackName(entry.stack, file);
     return { ...entry, stack, scenarios: entry.scenarios && (await namesFromFile(entry.scenarios)) };
   });
-  // Without a top-level `scenarios:`, list the built-in ones, so that one stack's scenario files do not run on every stack.
+  // Without a top-level `scenarios:`, list the built-in ones, so that one stack's scenario files do not run
+  // on every stack.
   const listed =
     config.scenarios ?? (own.scenarios.size === 0 ? undefined : scenarios.map(({ name }) => name));
   const configWithNames = {
@@ -152,7 +157,10 @@ export async function loadUserFiles(request: NightRequest, context: CliContext, 
   };
 }
 
-/** Maps one item at a time. In parallel, a file that is listed twice would be loaded twice, as two separate stacks. */
+/**
+ * Maps one item at a time. In parallel, a file that is listed twice would be loaded twice, as two separate
+ * stacks.
+ */
 async function mapInSequence<T, Result>(
   list: readonly T[],
   change: (each: T) => Promise<Result>,

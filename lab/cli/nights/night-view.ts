@@ -32,8 +32,8 @@ interface NightViewOptions extends Omit<ScreenOptions, 'style'> {
 }
 
 /**
- * Shows a running night. `live`: a matrix of all cells, with the current step of each run below it, and a permanent line for each
- * finished attempt. `plain`: a line for each start, step and end.
+ * Shows a running night. `live`: a matrix of all cells, with the current step of each run below it, and a
+ * permanent line for each finished attempt. `plain`: a line for each start, step and end.
  */
 export function nightView(options: NightViewOptions): NightDisplay {
   const { night, stream, style, fits } = options;
@@ -52,7 +52,8 @@ export function nightView(options: NightViewOptions): NightDisplay {
     const row = states.get(key);
     if (row !== undefined) row[repeat - 1] = state;
   };
-  // In a resumed night, show earlier runs as `measured` rather than pass or fail, because `attempts` stores no verdicts.
+  // In a resumed night, show earlier runs as `measured` rather than pass or fail, because `attempts` stores
+  // no verdicts.
   for (const { cell, repeat, outcome } of night.attempts) mark(cell, repeat, outcome);
   const running = new Map<Task, Row>();
   let pending: readonly Task[] = [];
@@ -145,7 +146,8 @@ function resultText({ outcome, verdict, stallSeconds, why }: AttemptResult): str
 }
 
 /**
- * Draws a table of stacks and scenarios with a symbol for each repeat. Columns are numbered because scenario names are long.
+ * Draws a table of stacks and scenarios with a symbol for each repeat. Columns are numbered because scenario
+ * names are long.
  * @param statesOf returns the state of each repeat of a cell, in order
  */
 export function matrixLines(

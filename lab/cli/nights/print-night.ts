@@ -83,7 +83,10 @@ function printNight(
   if (existsSync(page)) print(context, `Report: ${displayPath(context, page)}`);
 }
 
-/** Returns the content of report.json, for --json. If that report cannot be generated, returns only the night's judgement. */
+/**
+ * Returns the content of report.json, for --json. If that report cannot be generated, returns only the
+ * night's judgement.
+ */
 function jsonOf(context: CliContext, report: NightReport, { writers } = nightParts): unknown {
   try {
     const writer = writers.find(({ file }) => file === dataFile);
@@ -96,8 +99,8 @@ function jsonOf(context: CliContext, report: NightReport, { writers } = nightPar
 }
 
 /**
- * Implements `lab report --night`: judges a night again from its records and regenerates its reports. The rules come from nightly.yaml or,
- * without that file, from the night's earlier judgement.
+ * Implements `lab report --night`: judges a night again from its records and regenerates its reports. The
+ * rules come from nightly.yaml or, without that file, from the night's earlier judgement.
  * @returns the exit code
  * @throws UsageError if there is no such night
  */
@@ -129,7 +132,11 @@ export async function regenerateNightReports(
   return finished.exitCode;
 }
 
-/** Implements `lab report merge`. @returns the exit code of the worst night @throws UsageError if the folders cannot be merged */
+/**
+ * Implements `lab report merge`.
+ * @returns the exit code of the worst night
+ * @throws UsageError if the folders cannot be merged
+ */
 export async function mergeAndPrint(
   context: CliContext,
   options: GlobalOptions,

@@ -41,8 +41,8 @@ interface RunFilter {
 type Series = Pick<RunSummary, 'stack' | 'edition' | 'scenario' | 'settings' | 'seed'>;
 
 /**
- * Returns the newest series of each scenario on each stack. A series is a single run, or consecutive repeats with the same seed and
- * settings.
+ * Returns the newest series of each scenario on each stack. A series is a single run, or consecutive repeats
+ * with the same seed and settings.
  * @param runs oldest first
  */
 export function newestSeries<Run extends Series>(runs: readonly Run[]): Run[][] {
@@ -58,8 +58,8 @@ export function newestSeries<Run extends Series>(runs: readonly Run[]): Run[][] 
 }
 
 /**
- * Plans `lab scenario --failed`: repeats the runs that did not pass, with the same settings, stall limit and fault timing. If a run cannot be
- * read or repeated, prints a note and counts it in `skipped`.
+ * Plans `lab scenario --failed`: repeats the runs that did not pass, with the same settings, stall limit and
+ * fault timing. If a run cannot be read or repeated, prints a note and counts it in `skipped`.
  * @throws UsageError if no stored run matches the filter
  */
 export async function failedBatches(
@@ -117,7 +117,10 @@ export async function failedBatches(
   return { batches: planned.map(({ batch }) => batch), skipped };
 }
 
-/** Returns the fault timings to repeat: those that did not pass the last time they ran. Undefined stands for no delay. */
+/**
+ * Returns the fault timings to repeat: those that did not pass the last time they ran. Undefined stands for
+ * no delay.
+ */
 async function failedTimings(store: Store, series: readonly RunSummary[]): Promise<(Repeat | undefined)[]> {
   const newest = new Map<number, { timing: Repeat | undefined; passed: boolean }>();
   for (const { id, verdict } of series) {
@@ -130,7 +133,10 @@ async function failedTimings(store: Store, series: readonly RunSummary[]): Promi
   return [...newest.values()].filter(({ passed }) => !passed).map(({ timing }) => timing);
 }
 
-/** Returns the values that give a new run the same fault delay as a recorded run. Records store that delay as `blow`. */
+/**
+ * Returns the values that give a new run the same fault delay as a recorded run. Records store that delay as
+ * `blow`.
+ */
 export function timingOf(faultDelay: RunRecord['blow']): Repeat | undefined {
   return faultDelay === null ? undefined : { seed: faultDelay.seed, run: faultDelay.run, of: faultDelay.of };
 }
@@ -139,7 +145,9 @@ function sameLab(a: Series, b: Series): boolean {
   return a.stack === b.stack && a.edition === b.edition && isDeepStrictEqual(a.settings, b.settings);
 }
 
-/** Returns the lab for repeating a recorded run. If `stack` is undefined, the existing lab's stack is used. */
+/**
+ * Returns the lab for repeating a recorded run. If `stack` is undefined, the existing lab's stack is used.
+ */
 export async function labOf(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
@@ -151,7 +159,10 @@ export async function labOf(
 
 type RepeatFlags = { out: string } & Partial<Record<'name' | 'stack' | 'maxStall', string | undefined>>;
 
-/** Returns the command that repeats the failed runs. It names the user's own scenarios and stack, which --failed cannot find alone. */
+/**
+ * Returns the command that repeats the failed runs. It names the user's own scenarios and stack, which
+ * --failed cannot find alone.
+ */
 export function repeatCommand(
   names: readonly string[],
   { out, name, stack, maxStall }: RepeatFlags,

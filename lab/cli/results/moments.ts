@@ -11,9 +11,9 @@ const eventOrTime = new RegExp(
 );
 
 /**
- * Parses the value of `lab replay --until`: an event after the first fault (`promoted`, or `promoted:2` for the second one), a
- * time as reports print it (`1:02.500`), or the seconds since the first fault (`12.5`). An event or a time may be followed by an
- * offset (`promoted-50ms`).
+ * Parses the value of `lab replay --until`: an event after the first fault (`promoted`, or `promoted:2` for
+ * the second one), a time as reports print it (`1:02.500`), or the seconds since the first fault (`12.5`). An
+ * event or a time may be followed by an offset (`promoted-50ms`).
  * @returns milliseconds since the start of the run
  * @throws UsageError if the text is malformed, the event did not occur, or the time is outside the run
  */
@@ -43,7 +43,10 @@ export function momentOf(record: RunRecord, text: string): number {
   throw invalid(`${inQuotes(text)} is at ${moment(atMs)}, but the run lasted ${moment(durationMs)}`);
 }
 
-/** Returns when the first fault was injected or the first window opened, whichever is earlier; 0 if there is neither. */
+/**
+ * Returns when the first fault was injected or the first window opened, whichever is earlier; 0 if there is
+ * neither.
+ */
 function firstFaultMs({ faults, windows }: RunRecord): number {
   const starts = [...faults.map(({ injectedMs }) => injectedMs), ...windows.map(({ startMs }) => startMs)];
   const known = starts.filter((startMs) => startMs !== null);

@@ -16,7 +16,10 @@ import type { CliContext, GlobalOptions } from '../program.ts';
 import { defaultOut } from '../options.ts';
 import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
 
-/** The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. Runs that are `missing` count as unknown. */
+/**
+ * The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. Runs that are `missing` count as
+ * unknown.
+ */
 export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[], missing = 0): number {
   if (records.some((record) => record.verdict === 'fail')) return exitCode.fail;
   const allPassed = missing === 0 && records.every(({ verdict }) => verdict === 'pass');
@@ -24,9 +27,10 @@ export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[], missi
 }
 
 /**
- * Prints the report of a run, and writes it as HTML next to record.json. If the HTML report cannot be written, only a note is printed,
- * because the record is already saved.
- * @param options `isSingleRun` is true if no other run follows, so that the printed paths can use the `latest` link
+ * Prints the report of a run, and writes it as HTML next to record.json. If the HTML report cannot be
+ * written, only a note is printed, because the record is already saved.
+ * @param options `isSingleRun` is true if no other run follows, so that the printed paths can use the
+ *   `latest` link
  */
 export async function reportRun(
   context: CliContext,
@@ -77,8 +81,8 @@ export async function writePage(record: RunRecord, directory: string): Promise<s
 }
 
 /**
- * Prints the statistics of the runs if `asRepeats` is set. The records themselves are printed only with --json; otherwise
- * `reportRun` shows them.
+ * Prints the statistics of the runs if `asRepeats` is set. The records themselves are printed only with
+ * --json; otherwise `reportRun` shows them.
  */
 export function printRuns(
   context: CliContext,

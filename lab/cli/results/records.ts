@@ -44,15 +44,22 @@ export async function readRun(cwd: string, results: string, run: string): Promis
   );
 }
 
-/** Older records contain no log lines. Adds them from the log files next to the record, if those files still exist. */
+/**
+ * Older records contain no log lines. Adds them from the log files next to the record, if those files still
+ * exist.
+ */
 function withLogs(record: RunRecord, directory: string): RunRecord {
-  // Parse the stored lines again: this version of lab may extract more details than the version that recorded them.
+  // Parse the stored lines again: this version of lab may extract more details than the version that recorded
+  // them.
   if (record.logs !== undefined) return { ...record, logs: record.logs.map(withDetails) };
   const read = (file: string): [string, string] => [file, readOrEmpty(join(directory, file))];
   return { ...record, logs: runLogsOf(record, record.files.filter(isLog).map(read)) };
 }
 
-/** Reads the run that was asked for, by default the latest one. @throws what readRun throws; UsageError if there is no run */
+/**
+ * Reads the run that was asked for, by default the latest one.
+ * @throws what readRun throws; UsageError if there is no run
+ */
 export async function readRunOrLatest(context: CliContext, out: string, asked?: string): Promise<RunRecord> {
   const results = resolve(context.cwd, out);
   return (await readRun(context.cwd, results, asked ?? (await latestRun(context, results)))).record;
@@ -96,7 +103,10 @@ export async function readRuns(
   return kept;
 }
 
-/** Returns true for entries of a results folder that are not runs. The shell pattern `lab-results/*` matches these too. */
+/**
+ * Returns true for entries of a results folder that are not runs. The shell pattern `lab-results/*` matches
+ * these too.
+ */
 export function isNonRunEntry(path: string): boolean {
   const name = basename(path);
   return (
@@ -105,10 +115,14 @@ export function isNonRunEntry(path: string): boolean {
   );
 }
 
-/** Runs the current checks on a stored record. A user's scenario file is not loaded, so most of its checks keep their results. */
+/**
+ * Runs the current checks on a stored record. A user's scenario file is not loaded, so most of its checks
+ * keep their results.
+ */
 export function judgedAgain(record: RunRecord): RunRecord {
   const checks = scenarios.find(({ name }) => name === record.scenario)?.checks;
-  // `events-kept` says that the run exceeded the event limit. It cannot be recomputed from the record, so copy it.
+  // `events-kept` says that the run exceeded the event limit. It cannot be recomputed from the record, so
+  // copy it.
   const storedResults = checks && record.checks.filter(({ name }) => name === 'events-kept');
   return judgeRun(record, checks, storedResults);
 }

@@ -29,8 +29,9 @@ const allFormats: readonly { file: string; render: typeof renderRunsHtml }[] = [
 ];
 
 /**
- * Writes an HTML overview to the results folder if there are several runs, and all formats to the folder given with --reports. If a report
- * cannot be written, a note is printed and the command does not fail. `missing` counts the runs that did not finish or cannot be read.
+ * Writes an HTML overview to the results folder if there are several runs, and all formats to the folder
+ * given with --reports. If a report cannot be written, a note is printed and the command does not fail.
+ * `missing` counts the runs that did not finish or cannot be read.
  */
 export async function writeReports(
   context: CliContext,

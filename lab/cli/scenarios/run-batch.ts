@@ -34,8 +34,10 @@ type BatchOptions = GlobalOptions & {
 
 /**
  * Runs scenarios on one cluster, and stops the cluster afterwards if it was not running before.
- * @param records output list; the finished runs are appended in the requested order, even if this function throws
- * @returns true if --keep-failed kept the cluster of a run that did not pass; the caller must then start no more runs
+ * @param records output list; the finished runs are appended in the requested order, even if this function
+ *   throws
+ * @returns true if --keep-failed kept the cluster of a run that did not pass; the caller must then start no
+ *   more runs
  */
 export async function runBatch(
   context: CliContext,

@@ -43,8 +43,9 @@ export function styleOf({ stderr, env }: CliContext, options: GlobalOptions): Sc
 }
 
 /**
- * Displays steps. The `live` style shows a timer for each running step. A step leaves a permanent line if it fails or is a
- * section: a top-level step, or one with substeps. The `plain` style prints a timestamped line when any step begins or ends.
+ * Displays steps. The `live` style shows a timer for each running step. A step leaves a permanent line if it
+ * fails or is a section: a top-level step, or one with substeps. The `plain` style prints a timestamped line
+ * when any step begins or ends.
  */
 export function drawProgress(options: ScreenOptions & { durations: Durations }): DrawnProgress {
   const { style, durations } = options;
@@ -53,7 +54,10 @@ export function drawProgress(options: ScreenOptions & { durations: Durations }):
   const { line, paint, nowMs } = screen;
 
   const timesBegun = new Map<string, number>();
-  /** Returns the key of a step's duration. Steps with the same title, such as two waits for the clients, are numbered. */
+  /**
+   * Returns the key of a step's duration. Steps with the same title, such as two waits for the clients, are
+   * numbered.
+   */
   const keyOf = (path: readonly string[]): string => {
     const key = path.join(' > ');
     const times = (timesBegun.get(key) ?? 0) + 1;

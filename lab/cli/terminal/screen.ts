@@ -24,9 +24,10 @@ const redrawEveryMs = 100;
 const longestSilenceMs = 45_000;
 
 /**
- * A `live` screen redraws one row per running step at the bottom of the terminal; the lines above them are permanent. A `plain` screen
- * shows no rows, and begins each line with the time since the start.
- * @param head returns header lines, which are redrawn above the rows; they are omitted if the terminal has too few lines
+ * A `live` screen redraws one row per running step at the bottom of the terminal; the lines above them are
+ * permanent. A `plain` screen shows no rows, and begins each line with the time since the start.
+ * @param head returns header lines, which are redrawn above the rows; they are omitted if the terminal has
+ *   too few lines
  */
 export function openScreen(
   { stream, style, nowMs = () => performance.now(), checkEveryMs = 5000 }: ScreenOptions,
@@ -40,7 +41,10 @@ export function openScreen(
   let lastLineMs = openedMs;
   let timer: NodeJS.Timeout | undefined;
 
-  /** Truncates a line to the terminal's width. A wrapped line would take two rows, and the next redraw would erase only one. */
+  /**
+   * Truncates a line to the terminal's width. A wrapped line would take two rows, and the next redraw would
+   * erase only one.
+   */
   const truncate = (line: string): string =>
     printable(stripVTControlCharacters(line)).slice(0, Math.max(10, (stream.columns ?? 80) - 1));
   const lineOf = ({ text, startedMs, expectedMs }: Row): string => {
@@ -50,7 +54,10 @@ export function openScreen(
     const spinner = frames[frame % frames.length] ?? '';
     return truncate(`${indent}${spinner} ${text.slice(indent.length)} ${elapsed}${expected}`);
   };
-  /** Erases the rows, prints `above`, and draws the rows again. ESC[nA moves up n lines, ESC[0J clears below (ECMA-48). */
+  /**
+   * Erases the rows, prints `above`, and draws the rows again. ESC[nA moves up n lines, ESC[0J clears below
+   * (ECMA-48).
+   */
   const redraw = (above = ''): void => {
     if (style === 'plain' || (drawnLines === 0 && rows.size === 0 && above === '')) return;
     const erase = drawnLines === 0 ? '' : `\u001b[${drawnLines}A\r\u001b[0J`;

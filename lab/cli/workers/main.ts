@@ -5,7 +5,8 @@ import { scenarioNamed } from '../registry.ts';
 import { loadScenario } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
 
-// Entry point of a `--jobs` worker. It reloads the user's stack and scenario, and fails if they changed since the command began.
+// Entry point of a `--jobs` worker. It reloads the user's stack and scenario, and fails if they changed since
+// the command began.
 await work(async ({ spec, twin: twinFacts, scenario: { name, file } }, signal) => {
   const { env, stdin, stdout, stderr } = process;
   const context = { cwd: process.cwd(), env, stdin, stdout, stderr, signal, exitWith: () => undefined };
@@ -14,7 +15,8 @@ await work(async ({ spec, twin: twinFacts, scenario: { name, file } }, signal) =
   if (planHashNow !== planHashAtStart) throw changedFileError(ownStack?.file);
   const scenario = file === undefined ? scenarioNamed(name) : await loadScenario(file.path);
   if (scenarioFiles.get(scenario)?.changedMs !== file?.changedMs) throw changedFileError(file?.path);
-  // The command has already audited the files of a twin. `twinFacts` has those findings, so the worker does not audit again.
+  // The command has already audited the files of a twin. `twinFacts` has those findings, so the worker does
+  // not audit again.
   return { stack: { ...stack, ...(twinFacts && { twin: () => twinFacts }) }, scenario };
 });
 process.exit();

@@ -11,7 +11,10 @@ import { prepareHost } from '../labs/ready-host.ts';
 import { writePage } from '../results/print-run.ts';
 import type { DrawnProgress } from '../terminal/progress.ts';
 
-/** Executes single runs for repeats, sweeps, nights and hunts. The caller decides their order and how many run in parallel. */
+/**
+ * Executes single runs for repeats, sweeps, nights and hunts. The caller decides their order and how many run
+ * in parallel.
+ */
 export interface Runner extends RunHost {
   run: typeof runOnce;
   /** Deletes a cluster that no further run needs. */
@@ -25,7 +28,10 @@ interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
   view?: DrawnProgress;
 }
 
-/** Calls `work` with a runner. Afterwards, even after an error, the machines and files of the workers are removed. */
+/**
+ * Calls `work` with a runner. Afterwards, even after an error, the machines and files of the workers are
+ * removed.
+ */
 export async function withRunner<T>(
   context: CliContext,
   { inWorkers, view, ...poolOptions }: RunnerOptions,

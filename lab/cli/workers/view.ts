@@ -11,7 +11,9 @@ interface Size {
   jobs: number;
 }
 
-/** Returns the progress display for several runs. With --quiet, or with one run at a time, `fallback` is used. */
+/**
+ * Returns the progress display for several runs. With --quiet, or with one run at a time, `fallback` is used.
+ */
 export function progressOfRuns(
   context: CliContext,
   options: GlobalOptions,
@@ -26,8 +28,9 @@ export function progressOfRuns(
 }
 
 /**
- * Shows parallel runs; each top-level step is a run. The `live` style shows the number of finished runs and the time left, then one line
- * per worker. The `plain` style prints a line for each step, with the name of its run.
+ * Shows parallel runs; each top-level step is a run. The `live` style shows the number of finished runs and
+ * the time left, then one line per worker. The `plain` style prints a line for each step, with the name of
+ * its run.
  */
 export function workersView(options: ScreenOptions & Size): DrawnProgress {
   const { style, runs, jobs } = options;

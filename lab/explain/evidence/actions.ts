@@ -42,7 +42,10 @@ function actionBegunBy(begun: TimelineEvent, run: Run): Action | undefined {
   return isLastScript(action, run) ? { ...action, toMs: atMs, end: begun } : action;
 }
 
-/** heartbeat reports the success of a script only if that is an OCF agent. Otherwise its next step is taken as the end. */
+/**
+ * heartbeat reports the success of a script only if that is an OCF agent. Otherwise its next step is taken as
+ * the end.
+ */
 function endsOf({ node, subject }: TimelineEvent, { cluster }: Run): Pattern[] {
   if (cluster.manager !== 'heartbeat')
     return [{ node, subject, kind: ['resource-started', 'resource-stopped', 'resource-failed'] }];
@@ -53,7 +56,10 @@ function endsOf({ node, subject }: TimelineEvent, { cluster }: Run): Pattern[] {
   ];
 }
 
-/** heartbeat does not log the end of its last script. If that script has had its effect, its length is not known. */
+/**
+ * heartbeat does not log the end of its last script. If that script has had its effect, its length is not
+ * known.
+ */
 function isLastScript({ server, toMs, isStop, begun, end, hasFailed }: Action, run: Run): boolean {
   const state = serverAt(run, server, toMs);
   const isEndKnown = hasFailed || end?.kind === begun.kind || end?.shows === 'script-succeeded';
@@ -79,7 +85,10 @@ export function actionInWords({ operation, resource, server }: Action): string {
   return `the ${operation.replace(/ote$/, 'otion')} of ${resource} on ${server}`;
 }
 
-/** Returns what was logged during an action. For a success, the last second is left out, because the final message explains nothing. */
+/**
+ * Returns what was logged during an action. For a success, the last second is left out, because the final
+ * message explains nothing.
+ */
 export function quotesOfAction(action: Action, run: Run): Quote[] {
   const { fromMs, toMs, server, resource, hasFailed } = action;
   const all = quotesOf(run, { fromMs, toMs: toMs + 100 }, { server, resource });
@@ -88,7 +97,10 @@ export function quotesOfAction(action: Action, run: Run): Quote[] {
   return early.length === 0 ? all : early;
 }
 
-/** Returns what the agent of a resource gave as the reason. A line that it repeats usually says what it is waiting for. */
+/**
+ * Returns what the agent of a resource gave as the reason. A line that it repeats usually says what it is
+ * waiting for.
+ */
 export function reasonAmong(quotes: readonly Quote[], resource: string): string | undefined {
   const own = quotes.filter(
     ({ program, text, isExitReason }) => isExitReason === true || isAboutResource(resource, program, text),

@@ -5,7 +5,10 @@ interface WithEvents {
   events: readonly TimelineEvent[];
 }
 
-/** A wait of this length needs an explanation. Anything shorter may be the normal pace of a cluster or a client. */
+/**
+ * A wait of this length needs an explanation. Anything shorter may be the normal pace of a cluster or a
+ * client.
+ */
 export const longWaitMs = 5000;
 
 /** The values that the fields of an event must have. If a list is given, any of its values matches. */
@@ -59,14 +62,20 @@ export const faultOrCommand: Pattern = { kind: ['fault-injected', 'order'] };
 /** Matches everything by which the scenario may end an outage. */
 export const repairOrCommand: Pattern = { source: 'lab', kind: ['fault-lifted', 'powered-on', 'order'] };
 
-/** Matches what the cluster manager does or notices, but not its plain log lines, and not its reports about single links. */
+/**
+ * Matches what the cluster manager does or notices, but not its plain log lines, and not its reports about
+ * single links.
+ */
 export const managerActivity: Pattern = ({ source, kind }) =>
   source === 'cluster' && kind !== 'log' && !kind.startsWith('link-');
 
 /** Matches a real promotion. DRBD also reports the role that it has when lab begins to watch it. */
 export const promotion: Pattern = ({ kind, drbd }) => kind === 'promoted' && drbd?.['change'] !== 'exists';
 
-/** Returns when an action of the scenario began. An `order` marks the end of a command, and a `step` with the same text its start. */
+/**
+ * Returns when an action of the scenario began. An `order` marks the end of a command, and a `step` with the
+ * same text its start.
+ */
 export function begunMsOf(run: WithEvents, { kind, atMs, text }: TimelineEvent): number {
   if (kind !== 'order') return atMs;
   return before(run, atMs, { kind: 'step', text })?.atMs ?? atMs;

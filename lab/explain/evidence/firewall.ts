@@ -27,10 +27,11 @@ function partsOf(rule: string): Record<'hook' | 'conditions' | 'verdict', string
 const isBlocking = (verdict: string): boolean => verdict === 'drop' || verdict === 'reject';
 
 /**
- * Returns true if a rule drops or rejects a packet. It understands addresses, protocols and ports in nft's notation, and returns
- * false for a rule that has any other condition.
+ * Returns true if a rule drops or rejects a packet. It understands addresses, protocols and ports in nft's
+ * notation, and returns false for a rule that has any other condition.
  * @param rule a line of an inspection, e.g. `input: tcp dport 2049 drop`
- * @param rules all rules of the machine, in order. The result is false if one that comes first may let the packet pass.
+ * @param rules all rules of the machine, in order. The result is false if one that comes first may let the
+ *   packet pass.
  */
 export function blocks(rule: string, packet: Packet, rules: readonly string[] = []): boolean {
   const { hook, conditions, verdict } = partsOf(rule);

@@ -82,14 +82,15 @@ function isMeaningless(
 ): boolean {
   switch (topic) {
     case 'cib': {
-      // Pacemaker copies the name of the cluster from corosync when it elects a DC, and forgets the attributes of a lost server.
+      // Pacemaker copies the name of the cluster from corosync when it elects a DC, and forgets the
+      // attributes of a lost server.
       const server = /^node (\S+) \S+=/.exec(line)?.[1] ?? '';
       const isLost = server in healthy.machines && !(server in now.machines);
       return line.startsWith('property cluster-name=') || (change === 'missing' && isLost);
     }
     case 'unit':
-      // The healthy servers have not booted since they were set up, so they also run units that no boot starts. If the service
-      // needs such a unit, it shows as a missing port or a failed unit.
+      // The healthy servers have not booted since they were set up, so they also run units that no boot
+      // starts. If the service needs such a unit, it shows as a missing port or a failed unit.
       return change === 'missing' && isOnEveryServer(line, topic, healthy) && !clusterUnit.test(line);
     case 'export':
       // Without an NFS server, exportfs prints a table that is left over from before the boot.
@@ -122,8 +123,8 @@ export function isOnEveryServer(line: string, topic: Topic, inspection: Inspecti
 }
 
 /**
- * Compares the parts of a service with the server that had them. A server that has the service address should have all of them.
- * Any other server may have some of them, or none.
+ * Compares the parts of a service with the server that had them. A server that has the service address should
+ * have all of them. Any other server may have some of them, or none.
  */
 function compareMoving(
   machine: string,

@@ -10,8 +10,9 @@ export const progress: Pattern = ({ kind }) =>
   );
 
 /**
- * Returns true if the service was waiting for something that ended at `atMs`: from then on, the cluster works without a pause until
- * the service runs, and the client's next attempt succeeds. This tells a cause from something that merely happened during the stall.
+ * Returns true if the service was waiting for something that ended at `atMs`: from then on, the cluster works
+ * without a pause until the service runs, and the client's next attempt succeeds. This tells a cause from
+ * something that merely happened during the stall.
  */
 export function wasAwaited(stall: Stall, atMs: number): boolean {
   if (atMs > stall.endMs) return stall.open;
@@ -23,7 +24,10 @@ export function wasAwaited(stall: Stall, atMs: number): boolean {
   );
 }
 
-/** If the scenario repairs something during a wait or the work that follows it, the service may have been waiting for that instead. */
+/**
+ * If the scenario repairs something during a wait or the work that follows it, the service may have been
+ * waiting for that instead.
+ */
 export function wasRepairedDuring(stall: Stall, { fromMs, toMs }: Span): boolean {
   return between(stall, fromMs + longWaitMs, endOfWorkMs(stall, toMs), repairOrCommand).length > 0;
 }

@@ -6,7 +6,10 @@ import { stateAt, type Span } from './states.ts';
 interface QuoteFilter {
   /** Default: all servers. */
   server?: string | undefined;
-  /** Also takes the lines of this resource's agent that report no problem. `any` takes those of programs that are no agents. */
+  /**
+   * Also takes the lines of this resource's agent that report no problem. `any` takes those of programs that
+   * are no agents.
+   */
   resource?: string | undefined;
   text?: RegExp;
   source?: 'kernel';
@@ -14,7 +17,10 @@ interface QuoteFilter {
 
 const maxQuotes = 6;
 
-/** Matches log lines about the cluster manager's own communication. They never explain the problem of a resource. */
+/**
+ * Matches log lines about the cluster manager's own communication. They never explain the problem of a
+ * resource.
+ */
 const linkLine = /\[(?:KNET|TOTEM) *\]|\bLink \S+ dead|^heartbeat:/;
 
 /** Events of other kinds, and lines with these labels, get their own rows in a story. */

@@ -7,8 +7,10 @@ type WithSettings = Pick<RunRecord, 'settings' | 'twin'> & {
 };
 
 /**
- * Cites a setting, e.g. `token=3000 (corosync.conf:7)`. Uses the first of `names` in the user's files, or else in the run's settings.
- * @param defaultValue shown if the setting is absent, but only for a twin: other stacks may set values that they do not list
+ * Cites a setting, e.g. `token=3000 (corosync.conf:7)`. Uses the first of `names` in the user's files, or
+ * else in the run's settings.
+ * @param defaultValue shown if the setting is absent, but only for a twin: other stacks may set values that
+ *   they do not list
  */
 export function settingOf(
   run: WithSettings,
@@ -37,7 +39,8 @@ function originOf({ twin }: WithSettings, name: string): string {
   if (twin.set?.some((each) => each.startsWith(`${name}=`)) === true) return ' (--set)';
   const line = twin.lines[name];
   if (line !== undefined) return ` (${line.file}:${line.line})`;
-  // Older records do not list the `--set` options, so a value that is not in the files may not be the default.
+  // Older records do not list the `--set` options, so a value that is not in the files may not be the
+  // default.
   return twin.findings === undefined ? ' (not in your files)' : ' (default)';
 }
 
@@ -65,7 +68,9 @@ export function assignment(
 
 const maxCitedLines = 3;
 
-/** Cites the lines of the user's files that contain a word. Lines from the files of `server` are preferred. */
+/**
+ * Cites the lines of the user's files that contain a word. Lines from the files of `server` are preferred.
+ */
 export function citeLines({ twin }: WithSettings, word: string, server = ''): string | undefined {
   const all = (twin?.statements ?? []).filter(({ text }) => text.split(/[\s="]+/).includes(word));
   const own = all.filter(({ file }) => withShortFolder(file).startsWith(`${server}/`));
@@ -82,14 +87,17 @@ export function placeOf({ twin }: WithSettings, resource: string): string | unde
   return place && `${resource} (${place.file}:${place.line})`;
 }
 
-/** Shortens the name of a server's folder to that of its machine: `NFS1.example.org/ha.cf` becomes `nfs1/ha.cf`. */
+/**
+ * Shortens the name of a server's folder to that of its machine: `NFS1.example.org/ha.cf` becomes
+ * `nfs1/ha.cf`.
+ */
 function withShortFolder(file: string): string {
   return file.replace(/^([^./]+)[^/]*(?=\/)/, (_, name: string) => name.toLowerCase());
 }
 
 /**
- * Rewrites each `(file:line)` in a note to point to the same statement in the files of `server`, if they have it. A twin is built
- * from one server's files, so the note may cite the wrong server.
+ * Rewrites each `(file:line)` in a note to point to the same statement in the files of `server`, if they have
+ * it. A twin is built from one server's files, so the note may cite the wrong server.
  */
 export function inFilesOf({ twin }: WithSettings, server: string, note: string): string {
   const statements = twin?.statements ?? [];

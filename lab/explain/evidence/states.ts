@@ -19,7 +19,10 @@ export function stateAt({ history }: Run, atMs: number): ClusterState {
 export const serverAt = (run: Run, node: string, atMs: number): ServerState | undefined =>
   stateAt(run, atMs).servers[node];
 
-/** Returns true if a server has the data and the address. A virtual machine's address is not seen, so answering a client counts too. */
+/**
+ * Returns true if a server has the data and the address. A virtual machine's address is not seen, so
+ * answering a client counts too.
+ */
 export const hasService = (server: ServerState): boolean =>
   isActive(server) || (isPrimary(server) && hasAddress(server));
 
@@ -45,7 +48,10 @@ export interface StateSpan extends Span {
   until: TimelineEvent | undefined;
 }
 
-/** Returns the parts of a stall in which the state passed a test. Leaves out the time in which a server ran without its monitors. */
+/**
+ * Returns the parts of a stall in which the state passed a test. Leaves out the time in which a server ran
+ * without its monitors.
+ */
 export function spansWhere(stall: Run & Period, test: (state: ClusterState) => boolean): StateSpan[] {
   const periods = periodsOf(stall.history, stall.startMs, stall.endMs);
   const blind = blindPeriods(periods);
@@ -63,13 +69,18 @@ export function spansWhere(stall: Run & Period, test: (state: ClusterState) => b
   return spans;
 }
 
-/** Returns true while the cluster manager starts or stops something. heartbeat does not log the end of its last script. */
+/**
+ * Returns true while the cluster manager starts or stops something. heartbeat does not log the end of its
+ * last script.
+ */
 export function isBusy({ cluster }: Run, state: ClusterState): boolean {
   const isFinished = (server: ServerState): boolean => cluster.manager === 'heartbeat' && server.serves;
   return runningServers(state, (server) => server.busy.length > 0 && !isFinished(server)).length > 0;
 }
 
-/** Splits a span wherever the cluster manager does something, and returns the pieces in which it does nothing. */
+/**
+ * Splits a span wherever the cluster manager does something, and returns the pieces in which it does nothing.
+ */
 export function idleSpans(run: Run, { fromMs, toMs }: Span): Span[] {
   const borders = between(run, fromMs, toMs, managerActivity).map(({ atMs }) => atMs);
   return [...borders, toMs]

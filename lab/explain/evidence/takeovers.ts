@@ -36,7 +36,9 @@ const releaseSigns: Pattern = {
   ],
 };
 
-/** Returns the takeovers during a stall. There are several if one is rolled back, or if its server is lost. */
+/**
+ * Returns the takeovers during a stall. There are several if one is rolled back, or if its server is lost.
+ */
 export function takeoversIn(stall: Stall): Takeover[] {
   const attempts = attemptsIn(stall);
   return attempts.map(({ to, first }, n) => {
@@ -71,7 +73,10 @@ function attemptsIn(stall: Stall): Attempt[] {
   return attempts;
 }
 
-/** Returns the event in which a server declared the holder dead, if that server is not the one that takes over next. */
+/**
+ * Returns the event in which a server declared the holder dead, if that server is not the one that takes over
+ * next.
+ */
 function unansweredDeath(stall: Stall, [first]: readonly TimelineEvent[]): TimelineEvent[] {
   // If the holder answers again, and nothing has happened to it, the client did not wait for the detection.
   const isFenced = during(stall, { kind: ['fenced', 'fence-confirmed', 'fence-failed'] }).length > 0;
@@ -109,7 +114,8 @@ function causeOf(stall: Stall, to: string, lead: Span): TakeoverSteps['cause'] {
     nextDownMs(stall, stall.holder ?? '', lead.fromMs - longWaitMs) < (firstSign?.atMs ?? 0);
   if (firstSign?.kind === 'peer-dead' && isHolderDown) return 'node-lost';
   const release = happened(releaseSigns).findLast(({ node }) => node !== to);
-  // A backup of keepalived that hears of a release takes over within one advertisement, a quarter of the detection time.
+  // A backup of keepalived that hears of a release takes over within one advertisement, a quarter of the
+  // detection time.
   const handoverMs =
     stall.cluster.manager === 'keepalived' ? (stall.cluster.detectionMs ?? Infinity) / 4 : Infinity;
   if (release !== undefined && lead.toMs - release.atMs <= handoverMs) return 'planned';
@@ -120,7 +126,10 @@ function causeOf(stall: Stall, to: string, lead: Span): TakeoverSteps['cause'] {
   return isDeclaredDead || stall.cluster.manager === 'keepalived' ? 'node-lost' : 'planned';
 }
 
-/** The stack's steps describe the first service. Other services, and takeovers that an older record does not describe, get the usual ones. */
+/**
+ * The stack's steps describe the first service. Other services, and takeovers that an older record does not
+ * describe, get the usual ones.
+ */
 function stepsOf(stall: Stall, cause: TakeoverSteps['cause'], to: string): readonly Step[] {
   const fitting = describedTakeovers(stall).filter((each) => each.cause === cause && each.to === to);
   const described = fitting.find(({ from }) => from === stall.holder) ?? fitting[0];

@@ -40,7 +40,10 @@ function graceMissed({ record, holder, lostMs }: LostLock): LockCause | undefine
   return { id: 'grace-missed', because, server: end.node };
 }
 
-/** The service has moved, and its new server does not know the lock. Why it does not is a matter for the audit. */
+/**
+ * The service has moved, and its new server does not know the lock. Why it does not is a matter for the
+ * audit.
+ */
 function notReclaimed({ record, holder, lostMs }: LostLock): LockCause | undefined {
   const move = movesOf(record.tenures.filter(({ of }) => of === 'address')).findLast(
     ({ to }) => to.fromMs < lostMs,

@@ -32,7 +32,10 @@ function lostTimesOf({ clients }: RunRecord): number[] {
   );
 }
 
-/** Returns true if a missing write was acknowledged in this period, or while the replicas were out of sync before or after it. */
+/**
+ * Returns true if a missing write was acknowledged in this period, or while the replicas were out of sync
+ * before or after it.
+ */
 function isLostAround(record: RunRecord, fromMs: number, toMs: number): boolean {
   const periods = periodsOf(runOf(record).history, 0, Infinity);
   const inSync = periods.filter(({ state }) => !Object.values(state.servers).some((each) => isBehind(each)));
@@ -81,12 +84,18 @@ function takenOverWithOldData(record: RunRecord): LossCause | undefined {
 }
 
 const crashes = ['power-off', 'halt', 'reset'];
-/** Linux writes dirty pages back after 30 s, and looks for them every 5 s (vm.dirty_expire_centisecs, dirty_writeback_centisecs). */
+/**
+ * Linux writes dirty pages back after 30 s, and looks for them every 5 s (vm.dirty_expire_centisecs,
+ * dirty_writeback_centisecs).
+ */
 const cachedMs = 35_000;
 /** The options with which a database acknowledges a commit before it is on the disk. */
 const earlyCommit = /(?:fsync|synchronous.commit|flush.log.at.trx.commit)=(?:off|no|false|[02])\b/;
 
-/** A setting lets a server acknowledge writes that only it has, and writes from just before its crash are missing. */
+/**
+ * A setting lets a server acknowledge writes that only it has, and writes from just before its crash are
+ * missing.
+ */
 function acknowledgedEarly(record: RunRecord): LossCause | undefined {
   const { faults, settings, twin, locks } = record;
   const lostMs = lostTimesOf(record);

@@ -96,7 +96,10 @@ const releaseCauses: Pattern[] = [
   { shows: ['monitor-failed', 'check-failed', 'fault-state', 'attribute-changed'] },
 ];
 
-/** The service returns to a server that had it before, and the last thing that happened concerns that server, e.g. its return. */
+/**
+ * The service returns to a server that had it before, and the last thing that happened concerns that server,
+ * e.g. its return.
+ */
 export function failback(stall: Stall): Claim[] {
   const [removal] = [
     ...atStart(stall, { kind: 'address-removed', node: stall.holder }),

@@ -15,7 +15,10 @@ export interface EndingTimer extends Pick<StepDetails, 'timer' | 'shorten'> {
 
 /** Segments that follow each other within this time have the same cause. */
 const sameCauseMs = 100;
-/** The pause of the kernel's NFS and iSCSI clients after a refused connection (XS_TCP_INIT_REEST_TO in net/sunrpc/xprtsock.c). */
+/**
+ * The pause of the kernel's NFS and iSCSI clients after a refused connection (XS_TCP_INIT_REEST_TO in
+ * net/sunrpc/xprtsock.c).
+ */
 const pauseAfterRefusalMs = 3000;
 /** The default of the mount option, in tenths of a second (nfs(5)). */
 const defaultTimeo = 600;
@@ -23,8 +26,9 @@ const defaultTimeo = 600;
 const shortestTimeoutMs = 500;
 
 /**
- * Returns the timer that made a client retry. This is the only place that decides that. The client's TCP segments show it; if they
- * do not, the stack's expectation for a takeover applies, unless the segments contradict it.
+ * Returns the timer that made a client retry. This is the only place that decides that. The client's TCP
+ * segments show it; if they do not, the stack's expectation for a takeover applies, unless the segments
+ * contradict it.
  */
 export function timerThatEnded(step: Step, wait: Span, isAfterTakeover: boolean, stall: Stall): EndingTimer {
   const lastWrite = failedWritesIn(stall).findLast(({ toMs }) => toMs > wait.fromMs - 1000);
@@ -68,7 +72,10 @@ const backOffWords = {
 const isExchange = (kind: string): boolean =>
   retryKinds.has(kind) || kind === 'connection-refused' || kind === 'connection-accepted';
 
-/** Returns the segment that began the client's last exchange. lab does not record a keep-alive, only the server's RST in reply. */
+/**
+ * Returns the segment that began the client's last exchange. lab does not record a keep-alive, only the
+ * server's RST in reply.
+ */
 function lastBurstStart({ fromMs, toMs }: Span, stall: Stall): TimelineEvent | undefined {
   const refusals = during(stall, { kind: 'connection-refused', subject: stall.client });
   const segments = [...retriesIn(stall), ...refusals].sort((a, b) => a.atMs - b.atMs);
@@ -77,7 +84,10 @@ function lastBurstStart({ fromMs, toMs }: Span, stall: Stall): TimelineEvent | u
   return first !== undefined && first.atMs >= fromMs ? first : undefined;
 }
 
-/** An NFS client whose request has arrived waits silently for `timeo`. That timer may have started just before the stall. */
+/**
+ * An NFS client whose request has arrived waits silently for `timeo`. That timer may have started just before
+ * the stall.
+ */
 function expiredTimeo(cause: TimelineEvent, stall: Stall): string | undefined {
   const timeo = timeoOf(stall.settings) ?? defaultTimeo;
   const hasExpired = cause.atMs - stall.startMs > 0.9 * 100 * timeo;

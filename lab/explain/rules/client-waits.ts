@@ -20,7 +20,10 @@ import { timerThatEnded } from './client-timer.ts';
 import { staleArp } from './stale-arp.ts';
 import { followTakeover } from './takeover-steps.ts';
 
-/** After the grace period, an NFSv4 client asks again within this time (NFS4_POLL_RETRY_MAX in fs/nfs/nfs4proc.c). */
+/**
+ * After the grace period, an NFSv4 client asks again within this time (NFS4_POLL_RETRY_MAX in
+ * fs/nfs/nfs4proc.c).
+ */
 const graceRetryMs = 15_000;
 
 /** The service is back, but the client has yet to retry, or waits for the grace period of NFSv4. */
@@ -79,7 +82,8 @@ function serviceBack(stall: Stall, connectedMs: number): ServiceBack | undefined
   if (takeover !== undefined) {
     const { claims, doneMs, unobserved } = followTakeover(takeover, stall);
     const isComplete = unobserved.length === 0 || stall.endMs - doneMs <= longWaitMs;
-    // If only the client's return shows that the last step has ended, and that comes too late for the step, its end is not known.
+    // If only the client's return shows that the last step has ended, and that comes too late for the step,
+    // its end is not known.
     const last = claims.at(-1);
     const isEndKnown =
       last?.event?.kind !== 'connection-accepted' || last.fromMs <= (claims.at(-2)?.toMs ?? takeover.fromMs);
@@ -90,7 +94,8 @@ function serviceBack(stall: Stall, connectedMs: number): ServiceBack | undefined
   const resyncedMs = lastMs(stall, connectedMs, { kind: 'resync-finished' }, { shows: 'handler-ended' });
   const backMs = [lastSignMs, resyncedMs].find(isPlausible);
   if (backMs !== undefined) return { atMs: backMs };
-  // The client has learned the right MAC address, or has reset an attempt that the server had answered, and then backed off.
+  // The client has learned the right MAC address, or has reset an attempt that the server had answered, and
+  // then backed off.
   const resetMs = lastMs(stall, connectedMs - longWaitMs, { kind: 'connection-reset', node: stall.client });
   const hasBackedOff =
     nextMs(stall, resetMs, { kind: 'connection-attempt', node: stall.client }) > connectedMs - replyMs;

@@ -37,7 +37,8 @@ export function noCurrentData(stall: Stall): Claim[] {
       !running.some((server) => couldServe(server, stall.startMs))
     );
   };
-  // If a server is promoted in spite of its old data, or a write succeeds, the cluster was not waiting for current data.
+  // If a server is promoted in spite of its old data, or a write succeeds, the cluster was not waiting for
+  // current data.
   const isAwaited = ({ until, state }: StateSpan): boolean =>
     until === undefined ? stall.open : until.kind !== 'promoted' || hasPrimary(state);
   const afterFencing = (span: StateSpan): StateSpan => {
@@ -119,7 +120,10 @@ export function waitsForResync(stall: Stall): Claim[] {
     }));
 }
 
-/** The constraint of crm-fence-peer.sh allows a promotion only on the server that placed it, until an unfence handler removes it. */
+/**
+ * The constraint of crm-fence-peer.sh allows a promotion only on the server that placed it, until an unfence
+ * handler removes it.
+ */
 export function fenceConstraint(stall: Stall): Claim[] {
   return between(stall, 0, stall.endMs, { shows: 'constraint-placed', node: stall.holder }).flatMap(
     ({ node: server, atMs }) => {

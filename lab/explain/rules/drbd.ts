@@ -117,7 +117,10 @@ export const slowHandlerMs = 10_000;
 /** Returns the DRBD resource in a kernel message such as "drbd web: helper command: ...". */
 const volumeIn = ({ text }: TimelineEvent): string | undefined => /\bdrbd ([^\s:/]+)/.exec(text)?.[1];
 
-/** Returns when a handler of DRBD ended; Infinity if it never did. Its start and its end may be logged with the same time. */
+/**
+ * Returns when a handler of DRBD ended; Infinity if it never did. Its start and its end may be logged with
+ * the same time.
+ */
 export function handlerEndMs(called: TimelineEvent, run: Run): number {
   const { node = '', resource, atMs } = called;
   const isEnd = (each: TimelineEvent): boolean =>
@@ -161,7 +164,10 @@ export function slowHandler(stall: Stall): Claim[] {
   );
 }
 
-/** DRBD logs why it does not become primary. On a secondary, it calls the fence-peer handler only for a promotion. */
+/**
+ * DRBD logs why it does not become primary. On a secondary, it calls the fence-peer handler only for a
+ * promotion.
+ */
 export function refusedPromotion(stall: Stall): Claim[] {
   const refusals = during(stall, { shows: ['promotion-refused', 'fence-handler-broken'] });
   return refusals.flatMap((event) => {
@@ -199,7 +205,10 @@ export function refusedPromotion(stall: Stall): Claim[] {
   });
 }
 
-/** DRBD holds writes back while it compares its bitmaps at the start of a resync, and they then share the link with the resync. */
+/**
+ * DRBD holds writes back while it compares its bitmaps at the start of a resync, and they then share the link
+ * with the resync.
+ */
 export function resyncSlowsWrites(stall: Stall): Claim[] {
   const [begun] = atStart(stall, { kind: ['replication-connected', 'resync-started'] });
   const last = before(stall, stall.endMs, { kind: ['resync-started', 'resync-finished'] });

@@ -78,7 +78,10 @@ function delaysOf(server: string, atMs: number, stall: Stall): string | undefine
   ]);
 }
 
-/** A second level only helps if a device was tried. If none was, the configuration lacks a device for that server. */
+/**
+ * A second level only helps if a device was tried. If none was, the configuration lacks a device for that
+ * server.
+ */
 function secondLevel(server: string, { fromMs, toMs }: Pick<Claim, 'fromMs' | 'toMs'>, stall: Stall): Remedy {
   const wasTried =
     between(stall, fromMs, toMs, ({ shows, text }) => shows === 'fence-refused' && text.includes(' using '))

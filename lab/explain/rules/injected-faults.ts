@@ -6,9 +6,15 @@ import { after, before, between, longWaitMs, managerActivity, matches, nextMs } 
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { serverAt } from '../evidence/states.ts';
 
-/** Faults that take a server down. The cluster has to react to them, so they are never the reason why a stall lasts. */
+/**
+ * Faults that take a server down. The cluster has to react to them, so they are never the reason why a stall
+ * lasts.
+ */
 const powerFaults = ['power-off', 'halt', 'reset', 'reboot', 'stop-service', 'fence-device'];
-/** Faults that are known to block the clients if they hit the active server. Any other must be seen to end with the stall. */
+/**
+ * Faults that are known to block the clients if they hit the active server. Any other must be seen to end
+ * with the stall.
+ */
 const blockingFaults = [
   'link-cut',
   'interface-down',
@@ -104,10 +110,16 @@ function remedyFor({ node, subject }: TimelineEvent, stall: Stall): Claim['remed
   return text === undefined ? undefined : { text };
 }
 
-/** The approximate maximum of sequential disk requests per write: data, journal, DRBD metadata and their flushes, for two clients. */
+/**
+ * The approximate maximum of sequential disk requests per write: data, journal, DRBD metadata and their
+ * flushes, for two clients.
+ */
 const maxRequests = 15;
 
-/** lab has slowed down a disk that every write needs, and its latency accounts for the stall, or the stall ends with it. */
+/**
+ * lab has slowed down a disk that every write needs, and its latency accounts for the stall, or the stall
+ * ends with it.
+ */
 export function slowDisk(stall: Stall): Claim[] {
   const { startMs: fromMs, endMs: toMs } = stall;
   const fault = before(stall, fromMs + 1000, { kind: 'fault-injected', subject: 'slow-disk' });

@@ -1,4 +1,5 @@
-// These rules turn a difference into a cause. Each needs a second piece of evidence: the client fails in the way that it would cause.
+// These rules turn a difference into a cause. Each needs a second piece of evidence: the client fails in the
+// way that it would cause.
 import type { Answers, Inspection, OutageInspection, Topic } from '../../results/cluster/inspection.ts';
 import type { Claim } from '../claim.ts';
 import { failedWritesIn, isServerError, lastFailedAttemptMs, retriesIn } from '../evidence/attempts.ts';
@@ -38,7 +39,10 @@ function ruleFor(causeIn: (look: Look, stall: Stall) => string | undefined): (st
     });
 }
 
-/** A difference is assumed to last from one action of the scenario to the next, or else as long as the client still fails. */
+/**
+ * A difference is assumed to last from one action of the scenario to the next, or else as long as the client
+ * still fails.
+ */
 function lookAt(inspection: OutageInspection, stall: Stall): Look | undefined {
   const { atMs } = inspection;
   const quiet = quietSpansOf(stall).find(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
@@ -78,7 +82,10 @@ function linesOf(
 
 const answersOf = ({ inspection }: Look, machine: string): Answers => inspection.machines[machine] ?? {};
 
-/** Returns true if nothing of the server reaches the client. An answer at the very beginning is excused if the client then had to repeat itself. */
+/**
+ * Returns true if nothing of the server reaches the client. An answer at the very beginning is excused if the
+ * client then had to repeat itself.
+ */
 function isUnanswered({ fromMs, inspection, errors }: Look, stall: Stall): boolean {
   const kind = ['first-reply', 'connection-accepted', 'connection-refused'] as const;
   const answer = between(stall, fromMs, inspection.atMs, { kind, subject: stall.client }).at(-1);
@@ -148,7 +155,10 @@ function destinationOf(route: string): string {
   );
 }
 
-/** The kernel of the server has another route to the client than before, or that of the client another one to the service. */
+/**
+ * The kernel of the server has another route to the client than before, or that of the client another one to
+ * the service.
+ */
 export const changedRoute = ruleFor((look, stall) => {
   const ends = [
     [look.server, stall.client, look.clientAddress],
@@ -207,7 +217,9 @@ function exportOf(line: string): { path: string; clients: string; words: string[
   return { path: words[0] ?? '', clients: words[1] ?? '', words };
 }
 
-/** The server rejects an NFS client, and the export for that client differs in a way that causes this error. */
+/**
+ * The server rejects an NFS client, and the export for that client differs in a way that causes this error.
+ */
 export const changedExport = ruleFor((look, { client }) => {
   const { server, clientAddress, errors } = look;
   const { mount, export: exports = [] } = answersOf(look, server);
@@ -215,7 +227,8 @@ export const changedExport = ruleFor((look, { client }) => {
     const { clients } = exportOf(line);
     return isInNetwork(clientAddress, clients) || ['*', client].includes(clients);
   };
-  // A parent of another export is only the root of NFSv4. If several others remain, it is not known which one the client uses.
+  // A parent of another export is only the root of NFSv4. If several others remain, it is not known which one
+  // the client uses.
   const missing = linesOf(look, server, 'export', 'missing');
   const added = linesOf(look, server, 'export');
   const before = [...missing, ...exports.filter((line) => !added.includes(line))].filter(isForClient);
@@ -247,7 +260,10 @@ export const changedExport = ruleFor((look, { client }) => {
   return error && `${server} exports ${path} with ${now} instead of ${then}, and answers with ${error}`;
 });
 
-/** Errors that neither a full nor a read-only file system causes. A web server or a database has its own names for those that it does. */
+/**
+ * Errors that neither a full nor a read-only file system causes. A web server or a database has its own names
+ * for those that it does.
+ */
 const unrelatedError = /^E(?:CONN\w+|PIPE|STALE|NOENT|PERM|ACCES)$/;
 
 /** The server rejects writes, and a file system of the service has become read-only or full. */
@@ -280,7 +296,10 @@ export const unwritableFileSystem = ruleFor((look, { inspections }) => {
   );
 });
 
-/** The program that listens on the port of the service has been stopped by a signal. The kernel still accepts connections for it. */
+/**
+ * The program that listens on the port of the service has been stopped by a signal. The kernel still accepts
+ * connections for it.
+ */
 export const stoppedProcess = ruleFor((look, stall) => {
   const { server, serviceAddress, errors, fromMs, inspection } = look;
   const sockets = ['0.0.0.0', '*', serviceAddress].map((address) => `${address}:${stall.service?.port} `);

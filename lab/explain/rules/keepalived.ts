@@ -58,7 +58,10 @@ export function faultState(stall: Stall): Claim[] {
   return [...stops, ...blocks];
 }
 
-/** Cites the timers of the script that caused a FAULT state. They decide how long it lasts once the script succeeds again. */
+/**
+ * Cites the timers of the script that caused a FAULT state. They decide how long it lasts once the script
+ * succeeds again.
+ */
 function trackedBy({ node, atMs }: TimelineEvent, stall: Stall): string | undefined {
   const script = between(stall, atMs - 1000, atMs, { shows: 'check-failed', node }).at(-1)?.resource;
   const hasRestarted = during(stall, { shows: 'manager-begun', node }).length > 0;

@@ -6,7 +6,10 @@ import { assignment, joinNotes, msOf, settingNames, settingOf, settingsOf } from
 import { reasonAmong, restartedMs } from '../evidence/actions.ts';
 import { atStart, type Stall } from '../evidence/stall.ts';
 
-/** Pacemaker reports a failed monitor twice: as the result on the server, and then in each decision of the scheduler. */
+/**
+ * Pacemaker reports a failed monitor twice: as the result on the server, and then in each decision of the
+ * scheduler.
+ */
 function failedMonitorsOf(stall: Stall, fromMs: number, toMs: number): TimelineEvent[] {
   const reports = between(stall, fromMs, toMs, {
     shows: ['monitor-result', 'monitor-failed'],
@@ -24,7 +27,10 @@ const reactionMs = 30_000;
 /** A monitor whose interval is shorter than this costs more than it saves. */
 const shortIntervalSeconds = 10;
 
-/** A resource has failed on the active server. Pacemaker notices that at its next monitor operation, and then recovers the service. */
+/**
+ * A resource has failed on the active server. Pacemaker notices that at its next monitor operation, and then
+ * recovers the service.
+ */
 export function failedMonitor(stall: Stall): Claim[] {
   const isUnrecovered = ({ resource = '', atMs }: TimelineEvent): boolean =>
     restartedMs(stall, resource, atMs) >= stall.startMs;
@@ -107,7 +113,10 @@ function timeoutOf(resource: string, loggedMs: number, stall: Stall): string {
   return cited ?? `timeout=${loggedMs / 1000}s of the operation`;
 }
 
-/** keepalived gives up the address only after a vrrp_script has failed `fall` times in a row (keepalived.conf(5)). */
+/**
+ * keepalived gives up the address only after a vrrp_script has failed `fall` times in a row
+ * (keepalived.conf(5)).
+ */
 export function failedCheck(stall: Stall): Claim[] {
   const check = { shows: 'check-failed', node: stall.holder } as const;
   const [failure] = between(stall, stall.startMs - longWaitMs, stall.endMs, check).filter(

@@ -8,7 +8,9 @@ import { quotesOf } from '../evidence/quotes.ts';
 import type { Stall } from '../evidence/stall.ts';
 import { hasService, idleSpans, lengthOf, spansWhere, type Span } from '../evidence/states.ts';
 
-/** Returns the times in which a single server has the service address, and the cluster manager does nothing. */
+/**
+ * Returns the times in which a single server has the service address, and the cluster manager does nothing.
+ */
 export function quietSpansOf(stall: Stall): (Span & { server: string })[] {
   const holdersIn = (state: ClusterState): string[] =>
     runningServers(state, (server) => hasAddress(server) || hasService(server));
@@ -20,7 +22,10 @@ export function quietSpansOf(stall: Stall): (Span & { server: string })[] {
   );
 }
 
-/** The server that has the address refuses the client's connections. An NFS client hides that from its programs, so frames count too. */
+/**
+ * The server that has the address refuses the client's connections. An NFS client hides that from its
+ * programs, so frames count too.
+ */
 export function refusedConnections(stall: Stall): Claim[] {
   const writes = failedWritesIn(stall).filter(({ error }) => error === 'ECONNREFUSED');
   return quietSpansOf(stall).flatMap(({ server, ...span }) => {
@@ -52,7 +57,10 @@ export function failedWrites(stall: Stall): Claim[] {
   });
 }
 
-/** The client repeats the FIN of its old connection. It opens a new one only when that is answered, or TCP gives up. */
+/**
+ * The client repeats the FIN of its old connection. It opens a new one only when that is answered, or TCP
+ * gives up.
+ */
 export function unclosedConnection(stall: Stall): Claim[] {
   const repeated = retriesIn(stall).filter(({ kind }) => kind === 'connection-closed');
   const [first] = repeated;
@@ -68,7 +76,10 @@ export function unclosedConnection(stall: Stall): Claim[] {
   }));
 }
 
-/** Claims the time from the first to the last of some failures. A client that is turned away tries again within `longWaitMs`. */
+/**
+ * Claims the time from the first to the last of some failures. A client that is turned away tries again
+ * within `longWaitMs`.
+ */
 function symptom(
   because: string,
   timesMs: readonly number[],

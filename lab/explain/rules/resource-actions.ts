@@ -25,7 +25,10 @@ import { during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, nextDownMs, serverAt, stateAt, type Span } from '../evidence/states.ts';
 import { takeoverSteps } from './takeover-steps.ts';
 
-/** An action that takes this long counts as trouble even if it succeeds. Not even emulated machines are normally this slow. */
+/**
+ * An action that takes this long counts as trouble even if it succeeds. Not even emulated machines are
+ * normally this slow.
+ */
 export const verySlowMs = 30_000;
 
 const actionsDuring = (stall: Stall): Action[] =>
@@ -69,7 +72,10 @@ export function slowAction(stall: Stall): Claim[] {
     });
 }
 
-/** An action that never ends holds up the service if it runs on a server that has the data, or is about to get it. */
+/**
+ * An action that never ends holds up the service if it runs on a server that has the data, or is about to get
+ * it.
+ */
 function blocksService({ server, fromMs, operation }: Action, stall: Stall): boolean {
   const state = serverAt(stall, server, fromMs);
   return (
@@ -118,7 +124,10 @@ function isNeeded({ resource, server, toMs, isStop }: Action, stall: Stall): boo
   );
 }
 
-/** After a failed stop, Pacemaker starts nothing until the server is fenced. After any other failure, the resource must start again. */
+/**
+ * After a failed stop, Pacemaker starts nothing until the server is fenced. After any other failure, the
+ * resource must start again.
+ */
 function aftermathOf(
   { resource, server, toMs, isStop, operation }: Action,
   stall: Stall,
@@ -140,7 +149,10 @@ function aftermathOf(
   return { toMs: Math.min(...limitsMs, isFailedTakeover ? releasedToPeerMs(server, toMs, stall) : Infinity) };
 }
 
-/** If the peer has kept the service all along, a failed takeover only does harm until its server has given up the address. */
+/**
+ * If the peer has kept the service all along, a failed takeover only does harm until its server has given up
+ * the address.
+ */
 function releasedToPeerMs(server: string, failedMs: number, stall: Stall): number {
   const others = runningServers(stateAt(stall, failedMs), (each) => isPrimary(each) && each.serves).filter(
     (name) => name !== server,

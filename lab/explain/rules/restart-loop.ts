@@ -34,5 +34,8 @@ export function restartLoop(stall: Stall): Claim[] {
   });
 }
 
-/** A loop has ended if it misses this many rounds. Other actions, such as those for a returning server, delay a round. */
+/**
+ * A loop has ended if it misses this many rounds. Other actions, such as those for a returning server, delay
+ * a round.
+ */
 const maxGapRounds = 10;

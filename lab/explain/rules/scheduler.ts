@@ -24,7 +24,10 @@ import { idleSpans, lengthOf, servingAt, stateAt } from '../evidence/states.ts';
 /** The scheduler logs all lines of a decision within this time. */
 const decisionMs = 100;
 
-/** Pacemaker's scheduler leaves the service stopped, and starts it once a constraint, a failure or an attribute is removed. */
+/**
+ * Pacemaker's scheduler leaves the service stopped, and starts it once a constraint, a failure or an
+ * attribute is removed.
+ */
 export function schedulerProof(stall: Stall): Claim[] {
   return inspectionsDuring(stall).flatMap((inspection) => {
     const proofs = inspection.proofs.filter(({ address }) => stall.service?.addresses.includes(address));
@@ -52,7 +55,10 @@ export function schedulerProof(stall: Stall): Claim[] {
   });
 }
 
-/** Returns the reason for a failure that the proof names, and the line in which Pacemaker has banned its resource. */
+/**
+ * Returns the reason for a failure that the proof names, and the line in which Pacemaker has banned its
+ * resource.
+ */
 function failureBehind(
   { without }: Proof,
   { atMs }: OutageInspection,
@@ -61,7 +67,8 @@ function failureBehind(
   const { resource, server, value = '' } = without.find(({ kind }) => kind === 'failure') ?? {};
   if (resource === undefined) return {};
   const [event] = between(stall, stall.startMs - longWaitMs, atMs, { shows: 'barred', resource, server });
-  // For a unit of systemd, the exit reason is only a word such as "failed". The program's own message says more.
+  // For a unit of systemd, the exit reason is only a word such as "failed". The program's own message says
+  // more.
   if (value.includes(' ')) return { reason: value, event };
   const action = actionsOf(stall).findLast(
     (each) => each.hasFailed && each.resource === resource && each.toMs < atMs,
@@ -121,7 +128,10 @@ function remedyFor({ without, service, startsOn }: Proof, hasAlternative: boolea
   return { text: `${proven} ${lead}:`, command: commands.join('; ') };
 }
 
-/** Constraints that are part of the configuration have no such command. The user must decide how to change them. */
+/**
+ * Constraints that are part of the configuration have no such command. The user must decide how to change
+ * them.
+ */
 function commandToRemove({ kind, name, resource = '', server = '' }: Suspect): string | undefined {
   const [quotedName, quotedResource, quotedServer] = [name, resource, server].map(shellQuote);
   if (kind === 'failure') return `crm_resource --cleanup -r ${quotedResource} -N ${quotedServer}`;
@@ -132,7 +142,10 @@ function commandToRemove({ kind, name, resource = '', server = '' }: Suspect): s
     : undefined;
 }
 
-/** Pacemaker logs that it keeps a resource off a server, after too many failures or after an error that it regards as permanent. */
+/**
+ * Pacemaker logs that it keeps a resource off a server, after too many failures or after an error that it
+ * regards as permanent.
+ */
 export function banAfterFailure(stall: Stall): Claim[] {
   const bans = between(stall, stall.startMs - longWaitMs, stall.endMs, {
     shows: ['barred', 'fatal-failure'],
@@ -146,7 +159,8 @@ export function banAfterFailure(stall: Stall): Claim[] {
     const isRepeated = bans.some(
       (each) => each.atMs < atMs && each.resource === resource && each.server === server,
     );
-    // If the resource starts elsewhere at once, the ban costs no time. If the service returns without it, it was not needed.
+    // If the resource starts elsewhere at once, the ban costs no time. If the service returns without it, it
+    // was not needed.
     const isNeeded = stall.open
       ? servingAt(stall, atMs + longWaitMs).length === 0
       : restartedMs(stall, resource, atMs) <= stall.endMs;

@@ -37,7 +37,9 @@ export function noServer(stall: Stall): Claim[] {
   ];
 }
 
-/** Servers that boot at the same time see each other within this time. Neither waits for a missing peer then. */
+/**
+ * Servers that boot at the same time see each other within this time. Neither waits for a missing peer then.
+ */
 const bootsTogetherMs = 15_000;
 
 /** After a boot, a server starts nothing until it has seen its peer, or its timers have expired. */
@@ -99,7 +101,10 @@ export function noQuorum(stall: Stall): Claim[] {
   });
 }
 
-/** With wait_for_all, which two_node implies, a server has no quorum after its start until it has seen all others (votequorum(5)). */
+/**
+ * With wait_for_all, which two_node implies, a server has no quorum after its start until it has seen all
+ * others (votequorum(5)).
+ */
 export function waitsForAll(stall: Stall): Claim[] {
   return during(stall, { shows: 'waits-for-all' }).flatMap((event) => {
     const { node: server = '', atMs } = event;

@@ -12,7 +12,10 @@ export function staleArp(stall: Stall): Claim[] {
   return [...unannouncedMove(stall), ...missedAnnouncement(stall)];
 }
 
-/** If two servers have the address and one gives it up, the other announces nothing. A client learns of it by its own ARP request. */
+/**
+ * If two servers have the address and one gives it up, the other announces nothing. A client learns of it by
+ * its own ARP request.
+ */
 function unannouncedMove(stall: Stall): Claim[] {
   return between(stall, stall.startMs - longWaitMs, stall.endMs, { kind: 'address-removed' }).flatMap(
     (removal) => {
@@ -46,7 +49,10 @@ function unannouncedMove(stall: Stall): Claim[] {
   );
 }
 
-/** Linux asks the old MAC address three times, a second apart, before it broadcasts a request (ucast_solicit in arp(7)). */
+/**
+ * Linux asks the old MAC address three times, a second apart, before it broadcasts a request (ucast_solicit
+ * in arp(7)).
+ */
 const probesMs = 4000;
 const unicastProbes = 3;
 

@@ -20,7 +20,10 @@ import { clockErrorMs, type Stall } from '../evidence/stall.ts';
 import { idleSpans, lengthOf, type Span } from '../evidence/states.ts';
 import { endsStep, takeoversIn, type Takeover } from '../evidence/takeovers.ts';
 
-/** The steps of a takeover, up to the start of the service. Each lasts from the end of the previous one to the event that ends it. */
+/**
+ * The steps of a takeover, up to the start of the service. Each lasts from the end of the previous one to the
+ * event that ends it.
+ */
 export function takeoverSteps(stall: Stall): Claim[] {
   return takeoversIn(stall).flatMap((takeover) => followTakeover(takeover, stall).claims);
 }
@@ -96,7 +99,10 @@ function serverStepsOf({ steps, fromMs, toMs, to }: Takeover, stall: Stall): Ste
   return own.flatMap((step) => (lacksPromotion && step.name === 'mount' ? [promote, step] : [step]));
 }
 
-/** Leaves out the beginning of a step if the step cannot account for it. Less than `longWaitMs` is put down to a slow machine. */
+/**
+ * Leaves out the beginning of a step if the step cannot account for it. Less than `longWaitMs` is put down to
+ * a slow machine.
+ */
 function withoutExcess(step: Step, span: Span, stall: Stall): Span {
   const earliestMs = Math.min(span.toMs, earliestStartMs(step.name, span, stall));
   return earliestMs - span.fromMs < longWaitMs ? span : { fromMs: earliestMs, toMs: span.toMs };
@@ -104,7 +110,10 @@ function withoutExcess(step: Step, span: Span, stall: Stall): Span {
 
 /** A manager that logs its actions does not pause for longer than this between two of them. */
 const longestPauseMs = 10_000;
-/** A script of keepalived may have to wait this long for DRBD to drop its peer (ping-int, ping-timeout, and its own retry). */
+/**
+ * A script of keepalived may have to wait this long for DRBD to drop its peer (ping-int, ping-timeout, and
+ * its own retry).
+ */
 const longestScriptMs = 15_000;
 /** heartbeat begins a release while DRBD's resync still blocks writes, which takes up to this long. */
 const longestHoldUpMs = 10_000;
@@ -132,7 +141,10 @@ function fencingBeganMs({ fromMs, toMs }: Span, stall: Stall): number {
   return between(stall, fromMs - lookBackMs, toMs, { shows: 'to-be-fenced' })[0]?.atMs ?? fromMs;
 }
 
-/** If a step ends just after a repair or a command, it may have been waiting for that. Returns when that action began. */
+/**
+ * If a step ends just after a repair or a command, it may have been waiting for that. Returns when that
+ * action began.
+ */
 function repairMs({ fromMs, toMs }: Span, stall: Stall): number {
   const action = before(stall, toMs + 1000, repairOrCommand);
   return action !== undefined && action.atMs > toMs - longWaitMs ? begunMsOf(stall, action) : fromMs;

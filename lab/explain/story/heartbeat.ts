@@ -3,7 +3,10 @@ import { after, before, between, lastMs } from '../evidence/events.ts';
 import { serverAt } from '../evidence/states.ts';
 import type { Describer, Describers } from './story-line.ts';
 
-/** Tells how the resources that a server takes over differ from those that its peer has released, or that it starts. */
+/**
+ * Tells how the resources that a server takes over differ from those that its peer has released, or that it
+ * starts.
+ */
 const takeoverBegun: Describer = (event, run) => {
   const difference = differentGroup(event, run);
   const skipped = skippedScripts(event, run);
@@ -30,7 +33,10 @@ function differentGroup(
   return `haresources of ${node} has the order ${value.replace(/::\S*/g, '')}, unlike that of ${peer}`;
 }
 
-/** heartbeat leaves out a script whose status action reports that it runs. It never reaches those after a script that fails. */
+/**
+ * heartbeat leaves out a script whose status action reports that it runs. It never reaches those after a
+ * script that fails.
+ */
 function skippedScripts(...[{ node, atMs, value = '' }, run]: Parameters<Describer>): string[] {
   const end = after(
     run,
@@ -51,7 +57,10 @@ function skippedScripts(...[{ node, atMs, value = '' }, run]: Parameters<Describ
   return started.length === 0 ? [] : [...new Set(reached)].filter((script) => !started.includes(script));
 }
 
-/** After a failed takeover, ResourceManager calls hb_standby with this delay, give or take the time that the script needs. */
+/**
+ * After a failed takeover, ResourceManager calls hb_standby with this delay, give or take the time that the
+ * script needs.
+ */
 const standbyDelay = { ms: 32_000, toleranceMs: 2000 };
 
 const standbyRequested: Describer = ({ node, subject, atMs, kind }, run) => {

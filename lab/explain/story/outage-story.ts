@@ -110,7 +110,10 @@ function unexplainedLine(span: Span, stall: Stall): StoryLine {
   return { atMs: fromMs, text, category: 'trouble', quotes };
 }
 
-/** Marks the steps without which a later problem on the same server makes no sense, such as its boot before a promotion. */
+/**
+ * Marks the steps without which a later problem on the same server makes no sense, such as its boot before a
+ * promotion.
+ */
 export function withNeededSteps(lines: readonly StoryLine[]): StoryLine[] {
   return lines.map((line, n) => {
     const isNeeded =

@@ -52,7 +52,10 @@ const replicationLost: Describer = (event, run) => {
   };
 };
 
-/** A failed disk has no kind of event, so it is read from DRBD's state. DRBD also detaches its disk when it is stopped. */
+/**
+ * A failed disk has no kind of event, so it is read from DRBD's state. DRBD also detaches its disk when it is
+ * stopped.
+ */
 export const diskFailed: Describer = ({ node, subject, atMs, drbd }, run) => {
   const isStop = (each: TimelineEvent): boolean =>
     matches(each, { node, subject }) && each.drbd?.['change'] === 'destroy';
@@ -75,7 +78,9 @@ const resyncStarted: Describer = ({ node, subject, atMs, drbd }, run) => {
     : { text: `a resync to ${node} begins`, category: 'detail' };
 };
 
-/** Without DRBD, `subject` is the mount point of a shared disk, or the address of a service without a disk. */
+/**
+ * Without DRBD, `subject` is the mount point of a shared disk, or the address of a service without a disk.
+ */
 const promoted: Describer = (event, run) => {
   const { node, subject, atMs, source } = event;
   const change = run.history.find((each) => each.event.atMs === atMs && each.event.kind === 'promoted');
@@ -146,7 +151,10 @@ const handlerCalled: Describer = (event, run) => {
   return { text, category: 'trouble', setting: citeLines(run, resource, node) };
 };
 
-/** Tells only the first error of a file system, and its first mount with errors, because both replicas show the same errors. */
+/**
+ * Tells only the first error of a file system, and its first mount with errors, because both replicas show
+ * the same errors.
+ */
 const fileSystem: Describer = (event, run) => {
   const { node, resource = '', atMs, shows } = event;
   const isMount = (each: TimelineEvent): boolean =>

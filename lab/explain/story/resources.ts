@@ -42,7 +42,10 @@ function ending(action: Action, run: Run): [StoryLine] | undefined {
   ];
 }
 
-/** A server reports each failed monitor once. The scheduler repeats it with each decision, and is only told if that report is missing. */
+/**
+ * A server reports each failed monitor once. The scheduler repeats it with each decision, and is only told if
+ * that report is missing.
+ */
 const monitorFailed: Describer = ({ resource = '', server = '', shows, text, atMs }, run) => {
   const decision = { shows: 'monitor-failed', resource, server } as const;
   const isTold =

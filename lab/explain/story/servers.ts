@@ -30,7 +30,8 @@ const faultLifted: Describer = ({ node, subject, shows, atMs, text }, run) => {
     return words.ends === undefined
       ? undefined
       : { text: `${node} ${words.ends}`, category: 'repair', prepares: node };
-  // Several faults of one kind can be active, e.g. on two cables. The text of a repair begins with the title of its fault.
+  // Several faults of one kind can be active, e.g. on two cables. The text of a repair begins with the title
+  // of its fault.
   const injected = { kind: 'fault-injected', node, subject } as const;
   const healed = before(run, atMs, (each) => each.kind === injected.kind && text === `${each.text} ends`);
   // A flapping link reports each time that it comes back. The story only shows the last time.
@@ -105,7 +106,10 @@ const fenceConfirmed: Describer = ({ subject, atMs }, run) => {
     : { text: `the cluster regards ${subject} as fenced`, category: 'step' };
 };
 
-/** Names a handler of DRBD that is still running, if it is one of those that are meant to halt or reboot the server. */
+/**
+ * Names a handler of DRBD that is still running, if it is one of those that are meant to halt or reboot the
+ * server.
+ */
 function runningHandler(run: Run, node: string, atMs: number): string | undefined {
   const resource = ['pri-on-incon-degr', 'pri-lost', 'pri-lost-after-sb', 'local-io-error'];
   const last = before(run, atMs, { node, resource, shows: ['handler-called', 'handler-ended'] });

@@ -2,14 +2,17 @@ import type { Quote } from '../../results/events/log-lines.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Run } from '../evidence/run.ts';
 
-/** One line in the story of a run. It says what happened, and leaves it to the rules to say what that caused. */
+/**
+ * One line in the story of a run. It says what happened, and leaves it to the rules to say what that caused.
+ */
 export interface StoryLine {
   atMs: number;
   /** A clause in the present tense, e.g. `app2 fences app1`. */
   text: string;
   /**
-   * `trigger`: the scenario injects a fault or runs a command. `repair`: it heals a fault. `trouble`: does not occur in a clean takeover.
-   * `serious`: trouble worth reporting even if the run passes. `step` and `detail`: normal; details are omitted first.
+   * `trigger`: the scenario injects a fault or runs a command. `repair`: it heals a fault. `trouble`: does
+   * not occur in a clean takeover. `serious`: trouble worth reporting even if the run passes. `step` and
+   * `detail`: normal; details are omitted first.
    */
   category: 'trigger' | 'repair' | 'serious' | 'trouble' | 'step' | 'detail';
   /** The event that the line tells. A line about a whole period has none. */
@@ -42,7 +45,10 @@ export type Describers = Record<string, Describer>;
 export const isTrouble = ({ category }: Pick<StoryLine, 'category'>): boolean =>
   category === 'trouble' || category === 'serious';
 
-/** Returns a key that is the same for lines that tell the same thing about the same machines, at whatever time. */
+/**
+ * Returns a key that is the same for lines that tell the same thing about the same machines, at whatever
+ * time.
+ */
 export function topicOf({ event, atMs, resource }: StoryLine): string {
   if (event === undefined) return String(atMs);
   const { kind, shows, node, subject, server, action, value, command, source, text } = event;

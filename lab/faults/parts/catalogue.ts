@@ -59,7 +59,10 @@ const unitName = z
   .string()
   .regex(/^[a-z0-9][a-z0-9.-]{0,40}$/, 'must consist of lower-case letters, digits, dots and hyphens');
 
-/** Each fault has a name, a summary, the evidence that it has taken effect, its options, and a function that creates it. */
+/**
+ * Each fault has a name, a summary, the evidence that it has taken effect, its options, and a function that
+ * creates it.
+ */
 export const namedFaults: readonly NamedFault[] = [
   faultOf(
     'halt',

@@ -3,8 +3,10 @@ import type { GuestFault } from './guest-fault.ts';
 import { faultFolder } from './reversible-command.ts';
 
 /**
- * Returns the commands that replace the single linear target of a device-mapper device, and that restore it (dmsetup(8)).
- * @param target the new target; `$beneath` in it expands to the underlying device and offset of the linear target
+ * Returns the commands that replace the single linear target of a device-mapper device, and that restore it
+ * (dmsetup(8)).
+ * @param target the new target; `$beneath` in it expands to the underlying device and offset of the linear
+ *   target
  */
 export function replaceDmTarget(
   disk: string,

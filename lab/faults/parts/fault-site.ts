@@ -22,7 +22,10 @@ export function nicOf({ nic }: { nic?: string | undefined }, { node, topology, t
   return found.guestName ?? found.name;
 }
 
-/** Validates the options peer= and network=. By default, selects all networks that the node shares with the peer. */
+/**
+ * Validates the options peer= and network=. By default, selects all networks that the node shares with the
+ * peer.
+ */
 export function affectedTrafficOf(
   options: { peer?: string | undefined; network?: string | undefined; direction?: Between['direction'] },
   { node, topology }: FaultSite,
@@ -51,7 +54,10 @@ export function mountOf({ path }: AtPath, { targets }: FaultSite): string {
   return found;
 }
 
-/** Returns the device-mapper device beneath a mount point. Rejects `/`, which has no such device and must keep working. */
+/**
+ * Returns the device-mapper device beneath a mount point. Rejects `/`, which has no such device and must keep
+ * working.
+ */
 export function diskOf({ path }: AtPath, { targets: { replication } }: FaultSite): string {
   const { mountPoint, backingDisk, otherDisks } = replication;
   if (backingDisk === '') throw new UsageError('this cluster has no data disk');

@@ -8,9 +8,15 @@ import { healScript, injectScript } from './reversible-command.ts';
 export interface GuestFault {
   name: string;
   title: string;
-  /** Used in the names of the fault's files on the node, so that two faults of the same kind can be active at once. */
+  /**
+   * Used in the names of the fault's files on the node, so that two faults of the same kind can be active at
+   * once.
+   */
   id: string;
-  /** For a fault that stops a daemon: checks that the daemon runs on this node, so that healing does not start it on a standby. */
+  /**
+   * For a fault that stops a daemon: checks that the daemon runs on this node, so that healing does not start
+   * it on a standby.
+   */
   mustRun?: { what: string; command: string };
   /** Commands for a POSIX sh, run with `set -e`. */
   inject: string;
@@ -18,22 +24,34 @@ export interface GuestFault {
   heal: string;
   /** Passes once the fault has taken effect. */
   proven: OutputCheck;
-  /** Turns the output of that check into a sentence for the report, e.g. "only 82 MiB of memory are available". */
+  /**
+   * Turns the output of that check into a sentence for the report, e.g. "only 82 MiB of memory are
+   * available".
+   */
   proof: (output: string) => string;
   healed: OutputCheck;
-  /** The fault survives a reboot, which deletes its undo script. A scenario can still heal it; `lab heal` can only for disk-full. */
+  /**
+   * The fault survives a reboot, which deletes its undo script. A scenario can still heal it; `lab heal` can
+   * only for disk-full.
+   */
   outlastsBoot?: true;
 }
 
 const readBootId = 'read -r boot </proc/sys/kernel/random/boot_id';
 const rebooted = 'rebooted';
 
-/** Makes a fault from its commands. A timer on the node heals it after `ttlMs`, even if `lab` was killed. A reboot cancels the timer. */
+/**
+ * Makes a fault from its commands. A timer on the node heals it after `ttlMs`, even if `lab` was killed. A
+ * reboot cancels the timer.
+ */
 export function guestFault(
   { name, title, id, mustRun, inject, heal, proven, proof, healed, outlastsBoot }: GuestFault,
   { ttlMs = defaultTtlMs, provenWithinMs = proven.withinMs }: FaultTimeLimits = {},
 ): Fault {
-  /** The boot id of each node when the fault was injected. A different id later means that the node has rebooted. */
+  /**
+   * The boot id of each node when the fault was injected. A different id later means that the node has
+   * rebooted.
+   */
   const bootIds = new Map<string, string>();
   const healedOrRebooted = (node: string): OutputCheck => {
     const boot = bootIds.get(node) ?? '';
@@ -69,7 +87,8 @@ export function guestFault(
 
     // The abort signal is not passed on, because an interrupted run still has to heal its faults.
     heal: async ({ lab, node }) => {
-      // A reboot deletes the undo script, so a fault that survives reboots also runs its heal command directly.
+      // A reboot deletes the undo script, so a fault that survives reboots also runs its heal command
+      // directly.
       const directHeal = outlastsBoot === true ? ` && {\n${heal}\n}` : '';
       await lab.machine(node).exec(healScript(id) + directHeal, { timeoutMs: 120_000 });
     },

@@ -10,8 +10,9 @@ import { bootTimeoutMs } from '../../fault.ts';
 const healTimeoutMs = 120_000;
 
 /**
- * Finds and heals every fault of a lab, whichever process injected it. Network rules are removed first, so that a booting server can reach
- * its peer. Then power, links and faults inside the guests are healed on all nodes in parallel.
+ * Finds and heals every fault of a lab, whichever process injected it. Network rules are removed first, so
+ * that a booting server can reach its peer. Then power, links and faults inside the guests are healed on all
+ * nodes in parallel.
  * @returns a sentence for each fault
  * @throws InfrastructureError if a node does not come back, or a fault inside it cannot be healed
  */
@@ -24,7 +25,8 @@ export async function healLab(lab: Lab, signal: AbortSignal): Promise<string[]> 
   const removed = await removeRules();
   const tasks = lab.topology.nodes.map((node) => (inner: AbortSignal) => healNode(lab, node.name, inner));
   const nodes = await together(tasks, signal);
-  // With Vagrant, the rules live in the guests, and a node that was down comes back with its rules. So remove the rules a second time.
+  // With Vagrant, the rules live in the guests, and a node that was down comes back with its rules. So remove
+  // the rules a second time.
   return [...removed, ...nodes.flat(), ...(await removeRules()).filter((each) => !removed.includes(each))];
 }
 
@@ -42,7 +44,10 @@ async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<st
   ];
 }
 
-/** Resumes or boots a node if needed. If the node is on but does not answer, checks its console to see whether it has halted. */
+/**
+ * Resumes or boots a node if needed. If the node is on but does not answer, checks its console to see whether
+ * it has halted.
+ */
 async function resumeOrBoot(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
   const state = await lab.powerState(node);
   if (state === 'paused') {

@@ -5,8 +5,10 @@ import { guestFault } from './guest-fault.ts';
 import { faultFolder } from './reversible-command.ts';
 
 /**
- * A process that the cluster does not manage keeps a mount point or its device open, and respawns when it is killed.
- * @param column the findmnt(8) column with the path to keep open: TARGET for the mount point, SOURCE for the device
+ * A process that the cluster does not manage keeps a mount point or its device open, and respawns when it is
+ * killed.
+ * @param column the findmnt(8) column with the path to keep open: TARGET for the mount point, SOURCE for the
+ *   device
  */
 export function keepOpen(
   { name, title }: Pick<Fault, 'name' | 'title'>,

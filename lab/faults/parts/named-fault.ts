@@ -13,7 +13,10 @@ export interface NamedFault {
   readonly proof: string;
   /** Names of the options, with a description. */
   readonly options: Readonly<Record<string, string>>;
-  /** True if the `lab` process must keep running to switch the fault on and off. Such a fault ends when the command exits. */
+  /**
+   * True if the `lab` process must keep running to switch the fault on and off. Such a fault ends when the
+   * command exits.
+   */
   readonly endsWithProcess?: true;
   /** @throws UsageError for an unknown option or a wrong value */
   readonly make: (given: Readonly<Record<string, string>>, site: FaultSite, limits: FaultTimeLimits) => Fault;

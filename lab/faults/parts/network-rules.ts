@@ -7,12 +7,15 @@ import { waitFor } from '../../util/time/wait.ts';
 /** A rule without its time to live, which the fault adds. */
 export type RuleRequest = Omit<NetworkRule, 'ttlMs'>;
 
-/** If no frame has matched after this fraction of the time limit, the link counts as idle, and the active rules are proof enough. */
+/**
+ * If no frame has matched after this fraction of the time limit, the link counts as idle, and the active
+ * rules are proof enough.
+ */
 const idleAfterShare = 0.1;
 
 /**
- * Makes a fault from network rules. The fault counts as proven once all its rules are active, but `proven` first waits briefly
- * for a frame to match each rule, which is better evidence.
+ * Makes a fault from network rules. The fault counts as proven once all its rules are active, but `proven`
+ * first waits briefly for a frame to match each rule, which is better evidence.
  * @param requests returns the rules for the node that the fault is injected on
  * @param verb used in the proof, e.g. `dropped` in "the fabric dropped 3 frames"
  */
@@ -85,8 +88,8 @@ export function rulesFault(
 }
 
 /**
- * Applies a change to each rule. If the rules live in the guests, the changes run in parallel: each takes seconds, and a partition would
- * otherwise be one-way in the meantime.
+ * Applies a change to each rule. If the rules live in the guests, the changes run in parallel: each takes
+ * seconds, and a partition would otherwise be one-way in the meantime.
  */
 async function changeRules<T>(
   { observer }: LabNetwork,

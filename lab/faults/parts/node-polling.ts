@@ -15,7 +15,10 @@ export interface OutputCheck {
   withinMs?: number | undefined;
 }
 
-/** Repeats a command until its output is accepted, and returns the output. @throws TimeoutError with the last output */
+/**
+ * Repeats a command until its output is accepted, and returns the output.
+ * @throws TimeoutError with the last output
+ */
 export async function untilOutput(
   { lab, node, signal }: FaultContext,
   { until, command, accepts, withinMs = 30_000 }: OutputCheck,
@@ -52,7 +55,10 @@ export function nicSysfsPath(nic: string, file: 'carrier' | 'carrier_changes'): 
   return shellQuote(`/sys/class/net/${nic}/${file}`);
 }
 
-/** Longer than a healthy node is ever silent: clients write ten times a second, and servers send heartbeats every second or two. */
+/**
+ * Longer than a healthy node is ever silent: clients write ten times a second, and servers send heartbeats
+ * every second or two.
+ */
 export const defaultSilenceMs = 1500;
 
 interface SilenceOptions {
@@ -65,8 +71,10 @@ interface SilenceOptions {
 
 /**
  * Waits until a node has sent no frame for a while.
- * @returns the time of its last frame on `labClock`, and a sentence such as "the fabric saw no frame from nfs01 for 1.5 s"
- * @throws TimeoutError if the node keeps sending, or has never sent a frame (its silence would then prove nothing)
+ * @returns the time of its last frame on `labClock`, and a sentence such as "the fabric saw no frame from
+ *   nfs01 for 1.5 s"
+ * @throws TimeoutError if the node keeps sending, or has never sent a frame (its silence would then prove
+ *   nothing)
  */
 export async function untilSilent(
   { lab, node, signal }: Pick<FaultContext, 'lab' | 'node' | 'signal'>,

@@ -8,7 +8,10 @@ import { untilDown } from './until-down.ts';
 export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
   /** Waits for evidence other than the node's silence on the network, and returns a sentence about it. */
   evidence: (context: FaultContext, withinMs: number) => Promise<string>;
-  /** How long the node must be silent (default: 1.5 s). Use 0 if it reboots at once, because it may be back within that time. */
+  /**
+   * How long the node must be silent (default: 1.5 s). Use 0 if it reboots at once, because it may be back
+   * within that time.
+   */
   silentForMs?: number;
 }
 
@@ -92,7 +95,10 @@ export async function untilPowerState(
   );
 }
 
-/** Waits until the kernel prints its final message, marks the node as unreachable, and returns the message as evidence. */
+/**
+ * Waits until the kernel prints its final message, marks the node as unreachable, and returns the message as
+ * evidence.
+ */
 export async function untilKernelStops(
   { lab, node, consoleFromByte, signal }: FaultContext,
   words: 'System halted' | 'Restarting system',
@@ -108,7 +114,8 @@ export async function untilKernelStops(
     },
     { timeoutMs, everyMs: 200, signal },
   );
-  // Mark the node as unreachable only after the shutdown, so that lab can keep recording while the services stop.
+  // Mark the node as unreachable only after the shutdown, so that lab can keep recording while the services
+  // stop.
   lab.machine(node).setAway(words === 'System halted' ? 'it was halted' : 'it is rebooting');
   return `the console of ${node} prints "reboot: ${words}"`;
 }

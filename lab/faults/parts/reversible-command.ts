@@ -1,6 +1,9 @@
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
-/** The folder on a node with the undo scripts of its active faults. A reboot empties the folder, and also ends those faults. */
+/**
+ * The folder on a node with the undo scripts of its active faults. A reboot empties the folder, and also ends
+ * those faults.
+ */
 export const faultFolder = '/run/lab-faults';
 /** The folder with the undo scripts of faults that survive a reboot. */
 export const lastingFaultFolder = '/var/lib/lab-faults';
@@ -13,7 +16,10 @@ export interface ReversibleCommand {
   ttlMs: number;
 }
 
-/** Returns a script that first starts a timer to heal the fault after its time to live, and then injects the fault. */
+/**
+ * Returns a script that first starts a timer to heal the fault after its time to live, and then injects the
+ * fault.
+ */
 export function injectScript({ id, inject, heal, ttlMs }: ReversibleCommand, folder = faultFolder): string {
   const file = fileOf(id, folder);
   const seconds = Math.ceil(ttlMs / 1000);

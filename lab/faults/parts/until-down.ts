@@ -10,8 +10,8 @@ interface Down {
 }
 
 /**
- * Waits until a node has sent no frame for `silentForMs`, or until it sends again because its peer has reset it. A cluster with short
- * timers fences the node at once, and with KVM it boots within seconds.
+ * Waits until a node has sent no frame for `silentForMs`, or until it sends again because its peer has reset
+ * it. A cluster with short timers fences the node at once, and with KVM it boots within seconds.
  * @param injectedMs when the node was taken down, on `labClock`
  * @throws TimeoutError if the node keeps sending without having been fenced
  */

@@ -24,12 +24,17 @@ interface RunningCommand {
   readBytes: number;
 }
 
-/** Returns a machine whose commands go through the fabric's command relay instead of SSH. `path` is the relay's socket. */
+/**
+ * Returns a machine whose commands go through the fabric's command relay instead of SSH. `path` is the
+ * relay's socket.
+ */
 export function commandMachine(name: string, path: string): RemoteMachine {
   return new RemoteMachine(name, (onClose) => connectCommands(name, path, onClose));
 }
 
-/** Time limit for connecting. It does not cover a boot: the relay refuses at once if the guest has not booted. */
+/**
+ * Time limit for connecting. It does not cover a boot: the relay refuses at once if the guest has not booted.
+ */
 const readyWithinMs = 20_000;
 
 function connectCommands(node: string, path: string, onClose: () => void): Connection {

@@ -4,16 +4,20 @@ import type { Duplex } from 'node:stream';
 export const commandPort = 'lab.commands';
 
 /**
- * The first byte of a message between the host and the guest's command server (server.pl).
- * To the guest: S start, I input, E end of input, H hang up, A acknowledge output, Q request a greeting, W accept the greeting.
- * To the host: L greeting, O stdout, R stderr, X exit status, C command closed, A acknowledge input.
+ * The first byte of a message between the host and the guest's command server (server.pl). To the guest: S
+ * start, I input, E end of input, H hang up, A acknowledge output, Q request a greeting, W accept the
+ * greeting. To the host: L greeting, O stdout, R stderr, X exit status, C command closed, A acknowledge
+ * input.
  */
 export type Kind = 'S' | 'I' | 'E' | 'H' | 'A' | 'Q' | 'W' | 'L' | 'O' | 'R' | 'X' | 'C';
 
 export interface Message {
   /** A Kind, unless the stream is garbage. */
   kind: string;
-  /** Identifies the command. In `L` and `W` between the guest and the relay, it identifies the guest's current boot. */
+  /**
+   * Identifies the command. In `L` and `W` between the guest and the relay, it identifies the guest's current
+   * boot.
+   */
   number: number;
   data: Buffer;
 }
@@ -41,7 +45,9 @@ export function encodeCount(count: number): Buffer {
   return data;
 }
 
-/** Calls `onMessage` for each message of a socket. Destroys the socket with an error if its stream is garbage. */
+/**
+ * Calls `onMessage` for each message of a socket. Destroys the socket with an error if its stream is garbage.
+ */
 export function readMessages(socket: Duplex, onMessage: (message: Message) => void): void {
   let parts: Buffer[] = [];
   let heldBytes = 0;

@@ -1,7 +1,10 @@
 import type { Duplex } from 'node:stream';
 import { encodeMessage, readMessages, type Kind, type Message } from './protocol.ts';
 
-/** Lets several host processes (clients) run commands on one guest, although the guest's port accepts only one connection. */
+/**
+ * Lets several host processes (clients) run commands on one guest, although the guest's port accepts only one
+ * connection.
+ */
 export interface CommandRelay {
   /** Attaches the connection from the guest's machine. A new connection replaces the old one. */
   attachGuest: (socket: Duplex) => void;
@@ -9,7 +12,10 @@ export interface CommandRelay {
   attachClient: (socket: Duplex) => void;
 }
 
-/** Maps a command back to the client that started it. The relay renumbers commands, because clients' numbers can collide. */
+/**
+ * Maps a command back to the client that started it. The relay renumbers commands, because clients' numbers
+ * can collide.
+ */
 interface Route {
   client: Duplex;
   /** The number that the client gave the command. */
@@ -38,7 +44,8 @@ export function createCommandRelay(
     if (clients.size > 0) beforeNotify();
     for (const client of clients) client.destroy();
   };
-  // Message kinds: Q request a greeting, L greeting, W accept the greeting, S start a command, H hang up, C command closed.
+  // Message kinds: Q request a greeting, L greeting, W accept the greeting, S start a command, H hang up, C
+  // command closed.
   const fromGuest = ({ kind, number, data }: Message): void => {
     if (kind === 'L') {
       // A new number means that the guest has rebooted, so all earlier commands are gone.
@@ -51,8 +58,8 @@ export function createCommandRelay(
     if (route === undefined) return;
     if (kind === 'C') routes.delete(number);
     beforeNotify();
-    // Messages that arrive together are forwarded in one write. Otherwise the host's timing would decide whether the client answers one
-    // message before it sees the next.
+    // Messages that arrive together are forwarded in one write. Otherwise the host's timing would decide
+    // whether the client answers one message before it sees the next.
     route.client.cork();
     route.client.write(encodeMessage(kind, route.number, data));
     process.nextTick(() => {

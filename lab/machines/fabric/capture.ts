@@ -16,8 +16,9 @@ const snapLengthBytes = 262_144;
 const virtualStartMs = Date.UTC(2035, 0);
 
 /**
- * Captures every frame that the segment's nodes send, in the classic pcap format with nanoseconds, link type Ethernet
- * (draft-ietf-opsawg-pcap). Timestamps are the host's date and time; in virtual time, they are `virtualStartMs` plus the lab's clock.
+ * Captures every frame that the segment's nodes send, in the classic pcap format with nanoseconds, link type
+ * Ethernet (draft-ietf-opsawg-pcap). Timestamps are the host's date and time; in virtual time, they are
+ * `virtualStartMs` plus the lab's clock.
  * @throws HostError when the file cannot be opened
  */
 export async function startCapture(segment: Segment, file: string): Promise<Capture> {

@@ -23,18 +23,25 @@ import { withResolvers } from '../../util/concurrent.ts';
 
 /** A control connection to a running fabric. */
 export interface FabricConnection extends Fabric {
-  /** Resolves with the reason if the connection is lost, e.g. because the fabric died. close() does not resolve it. */
+  /**
+   * Resolves with the reason if the connection is lost, e.g. because the fabric died. close() does not
+   * resolve it.
+   */
   readonly lost: Promise<InfrastructureError>;
   /** Returns the pid and configuration of the running fabric. */
   hello(): Promise<{ pid: number; config: unknown }>;
-  /** Makes this process follow the lab's virtual clock until the connection ends. Does nothing if the lab runs in real time. */
+  /**
+   * Makes this process follow the lab's virtual clock until the connection ends. Does nothing if the lab runs
+   * in real time.
+   */
   takePart(): Promise<void>;
 }
 
 /**
- * Connects to the fabric (the lab's virtual switch) in the given runtime folder. A request rejects with UsageError when it is not valid or
- * names something unknown, with TimeoutError after timeoutMs without an answer, and with InfrastructureError when the connection is lost.
- * An exception from an onNetworkEvent callback is not caught.
+ * Connects to the fabric (the lab's virtual switch) in the given runtime folder. A request rejects with
+ * UsageError when it is not valid or names something unknown, with TimeoutError after timeoutMs without an
+ * answer, and with InfrastructureError when the connection is lost. An exception from an onNetworkEvent
+ * callback is not caught.
  * @throws InfrastructureError when no fabric listens there
  */
 export async function connectFabric(

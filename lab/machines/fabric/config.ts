@@ -28,15 +28,22 @@ const fields = z.strictObject({
   directory: z.string().refine(isAbsolute, 'must be an absolute path'),
   networks: z.array(name).min(1),
   ports: z.array(z.strictObject({ node: name, nic: name, network: name, socket: fileName })),
-  /** One entry per server: `channel` is the socket for its fencing requests, `monitor` the QEMU monitor used to fence it. */
+  /**
+   * One entry per server: `channel` is the socket for its fencing requests, `monitor` the QEMU monitor used
+   * to fence it.
+   */
   powerSwitch: z.array(z.strictObject({ node: name, channel: fileName, monitor: fileName })).default([]),
-  /** For each node, the socket on which its guest receives commands, and the socket on which clients submit them. */
+  /**
+   * For each node, the socket on which its guest receives commands, and the socket on which clients submit
+   * them.
+   */
   commands: z.array(z.strictObject({ node: name, guest: fileName, clients: fileName })).default([]),
   /** The two sockets of each serial line. */
   serialLines: z.array(z.tuple([fileName, fileName])).optional(),
   /**
-   * Set only in virtual time. A gate is the QEMU plugin through which the fabric starts and stops a machine's clock. Each entry has the
-   * socket of a node's gate, and the sockets of its NICs and serial ports in the order of the plugin's arguments.
+   * Set only in virtual time. A gate is the QEMU plugin through which the fabric starts and stops a machine's
+   * clock. Each entry has the socket of a node's gate, and the sockets of its NICs and serial ports in the
+   * order of the plugin's arguments.
    */
   gates: z
     .array(z.strictObject({ node: name, socket: fileName, lines: z.array(fileName) }))
@@ -44,8 +51,9 @@ const fields = z.strictObject({
     .optional(),
   controlSocket: fileName,
   /**
-   * If true, the fabric exits once no `lab` process has been connected for `idleMs`, even if guests are still connected. Used
-   * e.g. for guests that are booted only to save their state. In virtual time, the guests exit together with the fabric.
+   * If true, the fabric exits once no `lab` process has been connected for `idleMs`, even if guests are still
+   * connected. Used e.g. for guests that are booted only to save their state. In virtual time, the guests
+   * exit together with the fabric.
    */
   endsWithoutClients: z.boolean().default(false),
   /** The fabric ends after this long without a connected port or control client. */
@@ -75,7 +83,10 @@ const fabricConfigSchema = fields.superRefine((config, context) => {
 export type FabricConfig = z.output<typeof fabricConfigSchema>;
 export type FabricSettings = z.input<typeof fabricConfigSchema>;
 
-/** Makes a fabric exit 5 s after the last `lab` process disconnects. In virtual time, the machines exit with it. */
+/**
+ * Makes a fabric exit 5 s after the last `lab` process disconnects. In virtual time, the machines exit with
+ * it.
+ */
 export const shortLivedFabricSettings = { endsWithoutClients: true, idleMs: 5000 };
 
 function repeated(names: readonly string[]): string[] {
@@ -105,7 +116,10 @@ export function parseFabricConfig(given: unknown): FabricConfig {
   );
 }
 
-/** @throws UsageError when the file is not JSON or not a valid configuration; the system's error when it cannot be read */
+/**
+ * @throws UsageError when the file is not JSON or not a valid configuration; the system's error when it
+ *   cannot be read
+ */
 export async function readFabricConfig(path: string): Promise<FabricConfig> {
   const text = await readFile(path, 'utf8');
   let given: unknown;

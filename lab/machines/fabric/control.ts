@@ -15,9 +15,15 @@ import type { Participant } from './time/participants.ts';
 import type { VirtualTime } from './time/virtual-time.ts';
 import { addTap } from './port.ts';
 
-/** How many bytes of network events are queued for a client that does not read. Further events are dropped and counted. */
+/**
+ * How many bytes of network events are queued for a client that does not read. Further events are dropped and
+ * counted.
+ */
 const maxNetworkEventBytes = 1024 * 1024;
-/** A client is disconnected once this many bytes are queued for it, because replies cannot be dropped like events. */
+/**
+ * A client is disconnected once this many bytes are queued for it, because replies cannot be dropped like
+ * events.
+ */
 const maxReplyBytes = 8 * 1024 * 1024;
 
 /** The state that all control clients of a fabric share. */
@@ -32,7 +38,10 @@ export interface ControlState {
   readonly time?: VirtualTime | undefined;
 }
 
-/** Serves one control client until it disconnects. Its observers and captures end then; its rules stay until they expire. */
+/**
+ * Serves one control client until it disconnects. Its observers and captures end then; its rules stay until
+ * they expire.
+ */
 export function serveControl(shared: ControlState, socket: Socket): void {
   const { fabric, fencing, config } = shared;
   const observers = new Map<number, () => void>();
@@ -181,7 +190,8 @@ function readRequest(line: string): { id: number; request: Request | UsageError 
 }
 
 function errorDocument(error: unknown): Extract<Message, { error: unknown }>['error'] {
-  const kind = error instanceof UsageError ? 'usage' : error instanceof HostError ? 'host' : 'rig'; // `rig`: any other failure of the test setup.
+  // `rig`: any other failure of the test setup.
+  const kind = error instanceof UsageError ? 'usage' : error instanceof HostError ? 'host' : 'rig';
   const hint = error instanceof LabError ? error.hint : undefined;
   return { kind, message: messageOf(error), ...(hint === undefined ? {} : { hint }) };
 }

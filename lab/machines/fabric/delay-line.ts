@@ -28,7 +28,10 @@ export function hold(line: DelayLine, path: Path, frame: Buffer, releaseMs: numb
   if (releaseMs < line.dueMs) schedule(line, releaseMs);
 }
 
-/** Sends the frames that are due. If a path's last delay or rate rule has been removed, sends all of its frames. */
+/**
+ * Sends the frames that are due. If a path's last delay or rate rule has been removed, sends all of its
+ * frames.
+ */
 export function sendDueFrames(line: DelayLine): void {
   const nowMs = labClock.nowMs();
   let nextMs = Infinity;

@@ -5,14 +5,14 @@ const name = z.string().min(1);
 const count = z.number().int().nonnegative();
 
 /**
- * The virtual Ethernet switch of the provider `qemu`. Every frame passes through it, so it can cut, delay and count frames without the help
- * of a node, and no fault on a node can keep it from watching.
+ * The virtual Ethernet switch of the provider `qemu`. Every frame passes through it, so it can cut, delay and
+ * count frames without the help of a node, and no fault on a node can keep it from watching.
  */
 export interface Fabric extends LabNetwork {
   ports(): Promise<FabricPort[]>;
   /**
-   * Writes every frame that a node sends to a network, even if a rule drops it, to a pcap file until stopped or until this
-   * connection ends. Returns the id for `stopCapture`.
+   * Writes every frame that a node sends to a network, even if a rule drops it, to a pcap file until stopped
+   * or until this connection ends. Returns the id for `stopCapture`.
    */
   startCapture(network: string, file: string): Promise<string>;
   stopCapture(id: string): Promise<{ file: string; frames: number } | undefined>;

@@ -6,7 +6,10 @@ import type { FenceAction, Fencing, PowerState } from './fencing.ts';
 import { lineSplitter } from '../../util/programs/line-splitter.ts';
 import { maxRequestLength, parseFenceRequest, requestId, type FenceRequest } from './fence-request.ts';
 
-/** Switches or queries the power of a server. Returns the resulting power state, and the time at which the action was confirmed. */
+/**
+ * Switches or queries the power of a server. Returns the resulting power state, and the time at which the
+ * action was confirmed.
+ */
 export type SwitchPower = (
   node: string,
   action: 'status' | FenceAction,
@@ -15,7 +18,10 @@ export type SwitchPower = (
 type FenceNetworkEvent = Extract<NetworkEvent, { kind: 'fencing' }>;
 
 export interface FenceQueue {
-  /** Serves the channel of a server until it is closed. Each server has its own channel, so the channel identifies the sender (`asker`). */
+  /**
+   * Serves the channel of a server until it is closed. Each server has its own channel, so the channel
+   * identifies the sender (`asker`).
+   */
   serve(asker: string, socket: Duplex): void;
   /** Returns the last fencing of each server. */
   fencings(): Fencing[];
@@ -27,8 +33,8 @@ export interface FenceQueue {
 const maxWaiting = 8;
 
 /**
- * Requests are served one after the other. A waiting request is dropped if its sender has been powered off or has disconnected
- * meanwhile. So if two servers fence each other, one of them survives.
+ * Requests are served one after the other. A waiting request is dropped if its sender has been powered off or
+ * has disconnected meanwhile. So if two servers fence each other, one of them survives.
  */
 export function createFenceQueue(
   servers: readonly string[],

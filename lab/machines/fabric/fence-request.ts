@@ -2,9 +2,10 @@ import { UsageError } from '../../util/errors.ts';
 import { fenceActions, type FenceAction } from './fencing.ts';
 
 /**
- * The protocol of the fence channel. A request is a line of words: `ID list`, `ID status NODE`, `ID off NODE`, `ID on NODE`, `ID reboot
- * NODE`. The answer is `ID ok on`, `ID ok off`, `ID ok NODE...` (for `list`) or `ID error TEXT`. The sender chooses the id, so
- * that it can ignore late answers to earlier requests.
+ * The protocol of the fence channel. A request is a line of words: `ID list`, `ID status NODE`,
+ * `ID off NODE`, `ID on NODE`, `ID reboot NODE`. The answer is `ID ok on`, `ID ok off`, `ID ok NODE...` (for
+ * `list`) or `ID error TEXT`. The sender chooses the id, so that it can ignore late answers to earlier
+ * requests.
  */
 export type FenceRequest =
   { id: string; action: 'list' } | { id: string; action: 'status' | FenceAction; node: string };

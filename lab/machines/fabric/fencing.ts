@@ -1,6 +1,9 @@
 import { z } from 'zod';
 
-/** Servers ask the host to power each other off and on: over a serial port under qemu, and over an SSH terminal with Vagrant. */
+/**
+ * Servers ask the host to power each other off and on: over a serial port under qemu, and over an SSH
+ * terminal with Vagrant.
+ */
 
 /** The virtio-serial port on which a guest sends its fencing requests. */
 export const fencePort = 'lab.fence';
@@ -18,7 +21,10 @@ export interface FenceBehaviour {
   fails?: boolean;
 }
 
-/** Returns a line for /etc/lab-fence or /run/lab-fence-*. `device` is the id of a fence device, or * for all devices. */
+/**
+ * Returns a line for /etc/lab-fence or /run/lab-fence-*. `device` is the id of a fence device, or * for all
+ * devices.
+ */
 export function fenceBehaviourLine(device: string, behaviour: FenceBehaviour): string {
   const words = Object.entries(behaviour).flatMap(([name, value]) =>
     Number(value) > 0 ? `${name}=${Number(value)}` : [],
@@ -30,7 +36,10 @@ export function fenceBehaviourLine(device: string, behaviour: FenceBehaviour): s
 export const fenceActions = ['off', 'on', 'reboot'] as const;
 export type FenceAction = (typeof fenceActions)[number];
 
-/** With qemu, fencing pauses and resets a machine, but its QEMU process keeps running. Such a machine counts as `off`. */
+/**
+ * With qemu, fencing pauses and resets a machine, but its QEMU process keeps running. Such a machine counts
+ * as `off`.
+ */
 const powerState = z.enum(['on', 'off']);
 export type PowerState = z.output<typeof powerState>;
 

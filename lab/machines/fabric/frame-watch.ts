@@ -10,7 +10,10 @@ import {
   readTcp,
 } from './frame.ts';
 
-/** Once the peer has been silent this long, every TCP segment with data is reported, as a sign that its sender waits for an answer. */
+/**
+ * Once the peer has been silent this long, every TCP segment with data is reported, as a sign that its sender
+ * waits for an answer.
+ */
 const silenceMs = 1000;
 
 /** How many directions of TCP connections (two for each connection) to remember; the oldest are dropped. */
@@ -19,7 +22,10 @@ const maxDirections = 65_536;
 const ethernetSourceOffset = 6;
 const arpSenderMacOffset = 8;
 
-/** Examines a frame that a node sent to a network, and reports its content. The frame is the bytes [start, end) of `chunk`. */
+/**
+ * Examines a frame that a node sent to a network, and reports its content. The frame is the bytes [start,
+ * end) of `chunk`.
+ */
 export type FrameWatch = (
   node: string,
   network: string,
@@ -35,9 +41,12 @@ export function frameWatch(
   report: (networkEvent: NetworkEvent) => void,
 ): FrameWatch {
   const { tcpPort } = filter;
-  const holderChange = changeWatch(filter.holderOf); // Holder: the node that last sent any frame from an address.
-  const announcerChange = changeWatch(filter.announcerOf); // Announcer: the MAC address that last sent ARP for an address.
-  const serverChange = changeWatch(filter.serverOf); // Server: the node that last sent data from the port `tcpPort` of an address.
+  // Holder: the node that last sent any frame from an address.
+  const holderChange = changeWatch(filter.holderOf);
+  // Announcer: the MAC address that last sent ARP for an address.
+  const announcerChange = changeWatch(filter.announcerOf);
+  // Server: the node that last sent data from the port `tcpPort` of an address.
+  const serverChange = changeWatch(filter.serverOf);
   const reportTcp = tcpPort === undefined ? undefined : tcpWatch(tcpPort, report);
   return (node, network, chunk, start, end, atMs) => {
     const payload = payloadOf(chunk, start, end);
@@ -86,8 +95,9 @@ export function frameWatch(
 }
 
 /**
- * Records that `who`, a node or MAC address, uses an IP address. If someone else used it last, returns that user, or null for the
- * first user. Returns undefined if nothing changed, if the address is not watched, or if the frame arrived out of order.
+ * Records that `who`, a node or MAC address, uses an IP address. If someone else used it last, returns that
+ * user, or null for the first user. Returns undefined if nothing changed, if the address is not watched, or
+ * if the frame arrived out of order.
  */
 type ChangeWatch = (address: number, who: string, atMs: number) => string | null | undefined;
 
@@ -114,7 +124,10 @@ function sendsData(chunk: Buffer, ipHeaderAt: number, end: number, port: number 
   return segment !== undefined && segment.payloadBytes > 0 && segment.from.endsWith(`:${port}`);
 }
 
-/** Reports the TCP segments that the filter `tcpPort` selects. For this watch, `start` is the offset of the IP header. */
+/**
+ * Reports the TCP segments that the filter `tcpPort` selects. For this watch, `start` is the offset of the IP
+ * header.
+ */
 function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void): FrameWatch {
   /** By direction: the sequence number after the last byte that was sent. */
   const sequenceEnds = new Map<string, number>();

@@ -1,4 +1,7 @@
-/** Parsers for Ethernet, ARP, IPv4 and TCP headers. `start`, `at` and `end` are offsets in the buffer; nothing is read past `end`. */
+/**
+ * Parsers for Ethernet, ARP, IPv4 and TCP headers. `start`, `at` and `end` are offsets in the buffer; nothing
+ * is read past `end`.
+ */
 
 export interface Arp {
   operation: 'request' | 'reply';
@@ -51,8 +54,8 @@ export function ipv4Source(frame: Buffer, at: number, end: number): number | und
 }
 
 /**
- * Parses the TCP segment (RFC 9293) in an IPv4 packet. Returns undefined unless the source or destination port is `port`, and for IP
- * fragments other than the first.
+ * Parses the TCP segment (RFC 9293) in an IPv4 packet. Returns undefined unless the source or destination
+ * port is `port`, and for IP fragments other than the first.
  */
 export function readTcp(frame: Buffer, at: number, end: number, port: number): Tcp | undefined {
   if (ipv4Source(frame, at, end) === undefined || frame[at + 9] !== 6) return undefined;

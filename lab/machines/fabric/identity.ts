@@ -12,7 +12,8 @@ export interface ProcessIdentity {
 
 /** Returns the process that has this pid now; undefined if there is none, or if it is a zombie. */
 export function identify(pid: number): ProcessIdentity | undefined {
-  // proc_pid_stat(5): field 3 is the state, field 22 the start time; the name before them may contain spaces and ")".
+  // proc_pid_stat(5): field 3 is the state, field 22 the start time; the name before them may contain spaces
+  // and ")".
   const stat = readOrEmpty(`/proc/${pid}/stat`);
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const startedAt = fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];

@@ -28,7 +28,8 @@ export function attachPort(fabric: Switch, port: Port, socket: Duplex): void {
       framingError = switched.garbage;
       if (framingError === undefined) partial = partialFrom(bytes.subarray(switched.consumedBytes));
     };
-    // Only a frame that is split across reads is reassembled by copying; the rest of the chunk is used in place.
+    // Only a frame that is split across reads is reassembled by copying; the rest of the chunk is used in
+    // place.
     while (partial.heldBytes > 0 && chunk.length > 0 && framingError === undefined) {
       const taken = chunk.subarray(0, partial.wantedBytes - partial.heldBytes);
       chunk = chunk.subarray(taken.length);
@@ -54,7 +55,10 @@ export function attachPort(fabric: Switch, port: Port, socket: Duplex): void {
 interface PartialFrame {
   parts: Buffer[];
   heldBytes: number;
-  /** The size of the complete frame with its length prefix, or only the size of the prefix while that is incomplete. */
+  /**
+   * The size of the complete frame with its length prefix, or only the size of the prefix while that is
+   * incomplete.
+   */
   wantedBytes: number;
 }
 

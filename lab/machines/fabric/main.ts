@@ -19,7 +19,10 @@ import { readOrEmpty } from '../../util/files/files.ts';
 
 /** How often the fabric checks that its folder still exists. */
 const folderCheckMs = 250;
-/** Wait at least this long for the first connection, because the parent process may be slow to connect on a busy host. */
+/**
+ * Wait at least this long for the first connection, because the parent process may be slow to connect on a
+ * busy host.
+ */
 const firstClientMs = 30_000;
 
 async function main(configPath: string | undefined): Promise<void> {
@@ -53,7 +56,8 @@ async function main(configPath: string | undefined): Promise<void> {
     time?.end();
     closeSwitch(fabric);
     await Promise.allSettled([...shared.captures.values()].map((capture) => capture.stop()));
-    // Closing a listening socket deletes its file, which may belong to another fabric by now. In that case, exit without any cleanup.
+    // Closing a listening socket deletes its file, which may belong to another fabric by now. In that case,
+    // exit without any cleanup.
     if (existsSync(join(directory, pidFile)) && !owns(directory, pidText))
       process.kill(process.pid, 'SIGKILL');
     for (const server of servers) server.close();
@@ -92,7 +96,8 @@ async function main(configPath: string | undefined): Promise<void> {
   };
   const listenForGuest = async (name: string, serve: (line: Duplex) => void): Promise<void> => {
     const server = await listen(join(directory, name), (socket) => {
-      if (!config.endsWithoutClients) stayUpFor(socket); // Unless the fabric is short-lived, a connected guest keeps it running.
+      // Unless the fabric is short-lived, a connected guest keeps it running.
+      if (!config.endsWithoutClients) stayUpFor(socket);
       serve(time?.open(name, socket) ?? socket);
     });
     servers.push(server);

@@ -10,17 +10,20 @@ export const filterSchema = z.strictObject({
   /** Every ARP packet (RFC 826); a gratuitous ARP announces that an address has moved. */
   arp: z.exactOptional(z.boolean()),
   /**
-   * Reports when a different node starts to send from one of these IPv4 addresses (as IP source or ARP sender), e.g. when the service
-   * address moves. The first event names the first node that is seen.
+   * Reports when a different node starts to send from one of these IPv4 addresses (as IP source or ARP
+   * sender), e.g. when the service address moves. The first event names the first node that is seen.
    */
   holderOf: z.exactOptional(addresses),
   /** Reports when ARP packets announce a different MAC address for one of these IPv4 addresses. */
   announcerOf: z.exactOptional(addresses),
-  /** Reports when a different node starts to send data from `tcpPort` at one of these IPv4 addresses, i.e. when the server changes. */
+  /**
+   * Reports when a different node starts to send data from `tcpPort` at one of these IPv4 addresses, i.e.
+   * when the server changes.
+   */
   serverOf: z.exactOptional(addresses),
   /**
-   * TCP segments to or from this port: those with SYN, FIN or RST, the first with payload in each direction of a connection,
-   * retransmissions, and new data for a peer that has been silent for over a second.
+   * TCP segments to or from this port: those with SYN, FIN or RST, the first with payload in each direction
+   * of a connection, retransmissions, and new data for a peer that has been silent for over a second.
    */
   tcpPort: z.exactOptional(z.number().int().min(1).max(65_535)),
   /** Servers that power each other off or on. */
@@ -37,7 +40,10 @@ const frame = { atMs: z.number(), network: name, node: name };
 const change = {
   ...frame,
   address: z.string(),
-  /** The node that had the address before (for `announcer`: the previous MAC address); null in the first event for an address. */
+  /**
+   * The node that had the address before (for `announcer`: the previous MAC address); null in the first event
+   * for an address.
+   */
   previous: z.string().nullable(),
 };
 
@@ -66,7 +72,10 @@ export const networkEventSchema = z.discriminatedUnion('kind', [
     first: z.boolean(),
     /** True for a retransmission: all of its payload was sent before. */
     again: z.exactOptional(z.boolean()),
-    /** For how long the receiver has sent nothing. Set only if that is over a second, and this segment has new payload. */
+    /**
+     * For how long the receiver has sent nothing. Set only if that is over a second, and this segment has new
+     * payload.
+     */
     silentMs: z.exactOptional(z.number().nonnegative()),
   }),
   z.strictObject({
@@ -81,8 +90,8 @@ export const networkEventSchema = z.discriminatedUnion('kind', [
     reason: z.exactOptional(z.string()),
   }),
   /**
-   * Since the previous `pace` event, a timer with the period `everyMs` fired `wakes` times and was at most `worstLateMs` late. Frames were
-   * delayed by the same amount.
+   * Since the previous `pace` event, a timer with the period `everyMs` fired `wakes` times and was at most
+   * `worstLateMs` late. Frames were delayed by the same amount.
    */
   z.strictObject({
     kind: z.literal('pace'),
@@ -91,7 +100,10 @@ export const networkEventSchema = z.discriminatedUnion('kind', [
     wakes: count,
     worstLateMs: z.number().nonnegative(),
   }),
-  /** `count` events were lost before this one. If `reason` is absent, they were dropped because lab read them too slowly. */
+  /**
+   * `count` events were lost before this one. If `reason` is absent, they were dropped because lab read them
+   * too slowly.
+   */
   z.strictObject({ kind: z.literal('missed'), atMs: z.number(), count, reason: z.exactOptional(z.string()) }),
 ]);
 export type NetworkEvent = z.output<typeof networkEventSchema>;

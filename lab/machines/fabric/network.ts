@@ -3,9 +3,9 @@ import type { Fencing } from './fencing.ts';
 import type { NetworkEvent, NetworkEventFilter } from './network-event.ts';
 
 /**
- * The networks between the nodes, which a scenario can disturb and observe. With the provider `qemu`, the fabric (a virtual switch)
- * implements this. Other providers use packet filters and captures in the guests; the record of a run names the method. Times are in
- * milliseconds on the lab's clock (see labClock).
+ * The networks between the nodes, which a scenario can disturb and observe. With the provider `qemu`, the
+ * fabric (a virtual switch) implements this. Other providers use packet filters and captures in the guests;
+ * the record of a run names the method. Times are in milliseconds on the lab's clock (see labClock).
  */
 export interface LabNetwork {
   /** Where rules and captures run: in the fabric, or in the guests. */
@@ -23,7 +23,10 @@ export interface LabNetwork {
   ): Promise<{ stop(): Promise<void> }>;
   /** For each server, the last time that it was fenced. */
   fencings(): Promise<Fencing[]>;
-  /** Returns the time of the last frame seen from this node on `network` (default: any network); null if none was seen. */
+  /**
+   * Returns the time of the last frame seen from this node on `network` (default: any network); null if none
+   * was seen.
+   */
   lastFrameFromMs(node: string, network?: string): Promise<number | null>;
 }
 
@@ -48,7 +51,10 @@ const effectSchema = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** A rule for frames from one node to another. If several rules match, their effects add up; a drop rule overrides the rest. */
+/**
+ * A rule for frames from one node to another. If several rules match, their effects add up; a drop rule
+ * overrides the rest.
+ */
 export const ruleSchema = z.strictObject({
   network: name,
   /** Sender and receiver; absent means any. A rule has one direction. */

@@ -7,8 +7,8 @@ const lateMs = 250;
 const reportEveryMs = 10_000;
 
 /**
- * Measures how late the fabric's timers fire. Reports the number of wake-ups and the worst delay every ten seconds, and after each wake-up
- * that is more than 250 ms late.
+ * Measures how late the fabric's timers fire. Reports the number of wake-ups and the worst delay every ten
+ * seconds, and after each wake-up that is more than 250 ms late.
  * @returns a function that ends the measurement
  */
 export function watchPace(report: (networkEvent: NetworkEvent) => void): () => void {

@@ -2,7 +2,9 @@ import type { Duplex } from 'node:stream';
 import type { Path } from './path.ts';
 import type { RuleState } from './rules.ts';
 
-/** Called with every frame that a node sends, at bytes [start, end) of the chunk, before any rule is applied. */
+/**
+ * Called with every frame that a node sends, at bytes [start, end) of the chunk, before any rule is applied.
+ */
 export type Tap = (port: Port, chunk: Buffer, start: number, end: number, atMs: number) => void;
 
 /** One network with its ports. */
@@ -34,14 +36,17 @@ export interface Port {
   readonly paths: Map<Port, Path>;
   /** Bytes that rules hold back on their way to this port. */
   waitingBytes: number;
-  /** A cache of this port's last MAC address lookups. It is valid while `lastVersion` equals the segment's `macsVersion`. */
+  /**
+   * A cache of this port's last MAC address lookups. It is valid while `lastVersion` equals the segment's
+   * `macsVersion`.
+   */
   lastSource: number;
   lastTarget: number;
   lastTargetPort: Port | undefined;
   lastVersion: number;
   /**
-   * Output that waits for `flush`. Frames that are adjacent in one chunk are merged into a span. `spans` holds finished spans;
-   * the next three fields describe the current one.
+   * Output that waits for `flush`. Frames that are adjacent in one chunk are merged into a span. `spans`
+   * holds finished spans; the next three fields describe the current one.
    */
   spans: Buffer[];
   spanChunk: Buffer | undefined;
@@ -51,10 +56,15 @@ export interface Port {
   budgetBytes: number;
 }
 
-/** How much is queued for a node that is not reading, e.g. because it is paused. Further frames are dropped. */
+/**
+ * How much is queued for a node that is not reading, e.g. because it is paused. Further frames are dropped.
+ */
 export const maxQueueBytes = 4 * 1024 * 1024;
 
-/** Above this queue size, small frames are copied, so that each does not keep a whole 64 KiB read buffer in memory. */
+/**
+ * Above this queue size, small frames are copied, so that each does not keep a whole 64 KiB read buffer in
+ * memory.
+ */
 const copyAboveBytes = 64 * 1024;
 
 export function createSegment(name: string): Segment {
@@ -105,8 +115,8 @@ export function addTap(segment: Segment, tap: Tap): () => void {
 }
 
 /**
- * Queues bytes [start, end) of the chunk, a frame with its length prefix, for a connected port. Adjacent frames become one write;
- * nothing is copied or written before `flush`.
+ * Queues bytes [start, end) of the chunk, a frame with its length prefix, for a connected port. Adjacent
+ * frames become one write; nothing is copied or written before `flush`.
  * @returns true for the first frame since the port's last flush
  */
 export function queueFrame(port: Port, socket: Duplex, chunk: Buffer, start: number, end: number): boolean {

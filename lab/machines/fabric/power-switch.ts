@@ -8,9 +8,9 @@ import { pause } from '../../util/time/wait.ts';
 const exitTimeoutMs = 5000;
 
 /**
- * Switches a machine off or on. Its QEMU process keeps running, so that fencing is not mistaken for a crash: "off" means that the
- * machine is stopped and reset. It loses its memory and keeps its disk. A machine without a process is off and stays off, because only
- * `lab` starts processes.
+ * Switches a machine off or on. Its QEMU process keeps running, so that fencing is not mistaken for a crash:
+ * "off" means that the machine is stopped and reset. It loses its memory and keeps its disk. A machine
+ * without a process is off and stays off, because only `lab` starts processes.
  * @throws InfrastructureError or TimeoutError if the action failed, or its result is unknown
  */
 export async function pressPower(
@@ -28,7 +28,8 @@ export async function pressPower(
       await reset(qmp);
     }
     if (action === 'on' || action === 'reboot') await powerOn(qmp);
-    // `prelaunch` is the state of a machine that was reset while stopped (qapi/run-state.json). A paused machine still has power.
+    // `prelaunch` is the state of a machine that was reset while stopped (qapi/run-state.json). A paused
+    // machine still has power.
     const state = ['prelaunch', 'shutdown'].includes(await runState(qmp)) ? 'off' : 'on';
     const atMs = labClock.nowMs();
     if (action !== 'status' && state !== (action === 'off' ? 'off' : 'on'))
@@ -50,8 +51,8 @@ async function powerOn(qmp: Qmp): Promise<void> {
 }
 
 /**
- * Connects to the monitor; returns undefined if no process listens there. A QEMU that is exiting closes connections before its greeting,
- * so that case is retried.
+ * Connects to the monitor; returns undefined if no process listens there. A QEMU that is exiting closes
+ * connections before its greeting, so that case is retried.
  */
 async function monitorOf(monitor: string, node: string): Promise<Qmp | undefined> {
   const deadline = hostClock.nowMs() + exitTimeoutMs;

@@ -5,7 +5,10 @@ import { fencingSchema } from './fencing.ts';
 import { activeRuleSchema, ruleSchema } from './network.ts';
 import { filterSchema, networkEventSchema } from './network-event.ts';
 
-/** The longest line of the control protocol. Each line is a JSON document, and each reply carries the id of its request. */
+/**
+ * The longest line of the control protocol. Each line is a JSON document, and each reply carries the id of
+ * its request.
+ */
 export const maxMessageLength = 1024 * 1024;
 
 const id = z.number().int().positive();
@@ -14,7 +17,10 @@ const requestSchema = z.discriminatedUnion('op', [
   z.strictObject({ id, op: z.enum(['hello', 'ports', 'rules', 'fencings']) }),
   z.strictObject({ id, op: z.literal('addRule'), rule: ruleSchema }),
   z.strictObject({ id, op: z.literal('removeRule'), rule: z.string() }),
-  /** The client chooses the observer's number, so that it knows the number before the first network event arrives. */
+  /**
+   * The client chooses the observer's number, so that it knows the number before the first network event
+   * arrives.
+   */
   z.strictObject({ id, op: z.literal('observe'), observer: id, filter: filterSchema }),
   z.strictObject({ id, op: z.literal('stopObserving'), observer: id }),
   z.strictObject({
@@ -26,7 +32,10 @@ const requestSchema = z.discriminatedUnion('op', [
   z.strictObject({ id, op: z.literal('stopCapture'), capture: z.string() }),
   /** Joins the lab in virtual time. The clock is paused while this client is busy. */
   z.strictObject({ id, op: z.literal('takePart') }),
-  /** Lets the clock run until `untilMs` (null: no limit) or the next message, then replies. `paced` limits it to real speed. */
+  /**
+   * Lets the clock run until `untilMs` (null: no limit) or the next message, then replies. `paced` limits it
+   * to real speed.
+   */
   z.strictObject({ id, op: z.literal('sleep'), untilMs: z.number().nullable(), paced: z.boolean() }),
   z.strictObject({ id, op: z.literal('wake') }),
 ]);
@@ -55,7 +64,8 @@ export const messageSchema = z.union([
       hint: z.exactOptional(z.string()),
     }),
   }),
-  // A network event. The key must stay `sighting`, because a fabric started by an older version of lab may still be running.
+  // A network event. The key must stay `sighting`, because a fabric started by an older version of lab may
+  // still be running.
   z.strictObject({ observer: id, sighting: networkEventSchema }),
 ]);
 

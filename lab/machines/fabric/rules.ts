@@ -10,7 +10,10 @@ import type { Switch } from './switch.ts';
 export interface RuleState extends NetworkRule {
   readonly id: string;
   readonly endsAtMs: number;
-  /** How many frames the rule dropped, delayed or rate-limited. A frame with several receivers counts once for each. */
+  /**
+   * How many frames the rule dropped, delayed or rate-limited. A frame with several receivers counts once for
+   * each.
+   */
   hits: number;
   /** Cancels the timer that ends the rule. */
   readonly cancel: () => void;

@@ -26,9 +26,10 @@ const stopTimeoutMs = 5000;
 const pollEveryMs = 20;
 
 /**
- * Starts the fabric (the lab's virtual switch) as a detached process, unless it is already running, and waits until it answers.
- * @throws UsageError for an invalid configuration; HostError if a fabric with a different configuration runs in the folder;
- * InfrastructureError with the last lines of its log if it does not start
+ * Starts the fabric (the lab's virtual switch) as a detached process, unless it is already running, and waits
+ * until it answers.
+ * @throws UsageError for an invalid configuration; HostError if a fabric with a different configuration runs
+ *   in the folder; InfrastructureError with the last lines of its log if it does not start
  */
 export async function startFabric(settings: FabricSettings): Promise<{ pid: number }> {
   const config = parseFabricConfig(settings);
@@ -63,7 +64,8 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
 }
 
 /**
- * Ends the folder's fabric and removes its sockets. A process that has merely reused the fabric's pid is left alone.
+ * Ends the folder's fabric and removes its sockets. A process that has merely reused the fabric's pid is left
+ * alone.
  * @throws InfrastructureError when it survives SIGKILL
  */
 export async function stopFabric(directory: string): Promise<void> {

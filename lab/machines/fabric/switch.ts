@@ -24,7 +24,10 @@ const minFrameBytes = 14;
 /** No NIC sends a longer frame, so a larger length means that the stream has lost its framing. */
 const maxFrameBytes = 65 * 1024;
 
-/** Limit on the learned MAC addresses per network, so that a guest that makes up addresses cannot exhaust the memory. */
+/**
+ * Limit on the learned MAC addresses per network, so that a guest that makes up addresses cannot exhaust the
+ * memory.
+ */
 const maxMacs = 8192;
 
 export function createSwitch(
@@ -40,15 +43,18 @@ export function createSwitch(
   return { segments, ports: made, delayLine: createDelayLine(), log, random, lastRule: 0 };
 }
 
-/** The result of switchChunk. `consumedBytes` counts complete frames; `garbage` describes the error if the stream is corrupt. */
+/**
+ * The result of switchChunk. `consumedBytes` counts complete frames; `garbage` describes the error if the
+ * stream is corrupt.
+ */
 export interface Switched {
   consumedBytes: number;
   garbage: string | undefined;
 }
 
 /**
- * Switches every whole frame at the start of the chunk, which came from the port's node. Receiving ports are added to `touched`; the caller
- * flushes them.
+ * Switches every whole frame at the start of the chunk, which came from the port's node. Receiving ports are
+ * added to `touched`; the caller flushes them.
  */
 export function switchChunk(fabric: Switch, port: Port, chunk: Buffer, touched: Port[]): Switched {
   const atMs = labClock.nowMs();
@@ -109,7 +115,10 @@ function isGroup(chunk: Buffer, at: number): boolean {
   return ((chunk[at] ?? 0) & 1) === 1;
 }
 
-/** Learns which port a unicast source address is on. Also clears the port's cached destination, which may now be stale. */
+/**
+ * Learns which port a unicast source address is on. Also clears the port's cached destination, which may now
+ * be stale.
+ */
 function learn(segment: Segment, port: Port, mac: number): void {
   if (port.lastSource === mac && port.lastVersion === segment.macsVersion) return;
   const isUnicast = Math.floor(mac / 0x100_0000_0000) % 2 === 0;
@@ -132,7 +141,9 @@ function portOf(segment: Segment, port: Port, mac: number): Port | undefined {
   return port.lastTargetPort;
 }
 
-/** Makes a socket the port's connection; closes any older connection, e.g. from a machine that was replaced. */
+/**
+ * Makes a socket the port's connection; closes any older connection, e.g. from a machine that was replaced.
+ */
 export function plug(fabric: Switch, port: Port, socket: Duplex): void {
   if (port.socket !== undefined) {
     fabric.log(`${port.node} ${port.nic}: a new connection replaces the old one`);
@@ -141,7 +152,10 @@ export function plug(fabric: Switch, port: Port, socket: Duplex): void {
   port.socket = socket;
 }
 
-/** Closes the socket. If it is the port's current one, also forgets the port's MAC addresses and delayed frames. */
+/**
+ * Closes the socket. If it is the port's current one, also forgets the port's MAC addresses and delayed
+ * frames.
+ */
 export function unplug(fabric: Switch, port: Port, socket: Duplex): void {
   socket.destroy();
   if (port.socket !== socket) return;

@@ -8,8 +8,9 @@ export interface NodeView {
 }
 
 /**
- * Returns the architecture of the host, with the names of `process.arch`. Virtual machines have that architecture. Node's own can
- * differ, because macOS and Windows on ARM also run programs for Intel. `arm?` in host.rb makes the same test for Vagrant.
+ * Returns the architecture of the host, with the names of `process.arch`. Virtual machines have that
+ * architecture. Node's own can differ, because macOS and Windows on ARM also run programs for Intel. `arm?`
+ * in host.rb makes the same test for Vagrant.
  * @param sysctl only tests override it
  */
 export function hostArch({ arch, platform, env }: NodeView = process, sysctl = '/usr/sbin/sysctl'): string {

@@ -43,7 +43,10 @@ export interface ProviderChoice {
   why: string;
 }
 
-/** Returns the default provider. On Linux for x86-64 that is QEMU, unless another provider has already started a machine here. */
+/**
+ * Returns the default provider. On Linux for x86-64 that is QEMU, unless another provider has already started
+ * a machine here.
+ */
 export function bestProvider(
   candidates: readonly Candidate[],
   platform: NodeJS.Platform = process.platform,

@@ -7,7 +7,10 @@ import type { Warning } from './candidates.ts';
 import { limitsOf } from './limits.ts';
 import { readOrEmpty } from '../../util/files/files.ts';
 
-/** Building the system image needs a 0.9 GB file tree and a disk image of about the same size at the same time. */
+/**
+ * Building the system image needs a 0.9 GB file tree and a disk image of about the same size at the same
+ * time.
+ */
 export const imageSpaceMib = 3072;
 /** Space for the disk overlays and one snapshot of four machines. */
 export const labSpaceMib = 1536;
@@ -50,7 +53,8 @@ export async function freeCores(): Promise<number> {
 const overheadMib = 64;
 
 /**
- * Returns the peak memory use of the machines. A guest eventually fills all of its memory with its page cache.
+ * Returns the peak memory use of the machines. A guest eventually fills all of its memory with its page
+ * cache.
  * @param nodesMib the memory size of each node
  */
 export function neededMemoryMib(nodesMib: readonly number[]): number {
@@ -82,7 +86,9 @@ export function shortages(
   return found;
 }
 
-/** Returns MemAvailable (proc(5)), capped by a container's limit. On other systems, returns the free memory. */
+/**
+ * Returns MemAvailable (proc(5)), capped by a container's limit. On other systems, returns the free memory.
+ */
 export function availableMemoryMib(): number {
   const kib = /^MemAvailable:\s+(\d+) kB$/m.exec(readOrEmpty('/proc/meminfo'))?.[1];
   if (kib !== undefined) return Math.min(Math.floor(Number(kib) / 1024), limitsOf().freeMemoryMib);
@@ -99,7 +105,10 @@ export function freeSpaceMib(folder: string): number {
 
 export type KvmDevice = 'usable' | 'no permission' | 'absent';
 
-/** Checks whether /dev/kvm can be opened; a container may deny that even to root. Does not check that a kernel boots under KVM. */
+/**
+ * Checks whether /dev/kvm can be opened; a container may deny that even to root. Does not check that a kernel
+ * boots under KVM.
+ */
 export async function kvmDevice(): Promise<KvmDevice> {
   try {
     await (await open('/dev/kvm', 'r+')).close();

@@ -71,7 +71,10 @@ function diagnoseQemuHost(findings: Findings, arch: string): Diagnosis {
   };
 }
 
-/** Diagnoses a host on which the provider `qemu` cannot run. Only the Vagrant providers count; on macOS and Windows, only VirtualBox. */
+/**
+ * Diagnoses a host on which the provider `qemu` cannot run. Only the Vagrant providers count; on macOS and
+ * Windows, only VirtualBox.
+ */
 function diagnoseVagrantOnlyHost(findings: Findings, arch: string): Diagnosis {
   const { candidates, host, nodeVersion } = findings;
   // On macOS, free memory leaves out the caches, so it says little about what is available.
@@ -136,7 +139,10 @@ function namespaceRow({ namespaces, imageIsBuilt }: Findings): Diagnosed {
   return row(what, 'refused', imageIsBuilt ? 'note' : 'missing', follows, namespaces.remedy);
 }
 
-/** The audit and twins need namespaces every time. The built-in stacks run without them, so the host still counts as ready. */
+/**
+ * The audit and twins need namespaces every time. The built-in stacks run without them, so the host still
+ * counts as ready.
+ */
 function sandboxRows({ sandboxRefusal: refusal }: Findings): Diagnosed[] {
   if (refusal === undefined) return [];
   const follows = `they need namespaces every time: ${refusal.why}`;

@@ -17,7 +17,10 @@ export interface Findings {
   imageIsBuilt: boolean;
   /** Whether this user may create the namespaces in which the system image is built, and if not, why. */
   namespaces: 'allowed' | 'not tested' | { why: string; remedy: string };
-  /** Why this user may not create the namespaces in which the audit and twins read configuration files; undefined if they may. */
+  /**
+   * Why this user may not create the namespaces in which the audit and twins read configuration files;
+   * undefined if they may.
+   */
   sandboxRefusal?: { why: string; remedy: string } | undefined;
   kvm: KvmDevice;
   /** The accelerator with which a test kernel booted, or why no test was possible. */

@@ -6,7 +6,10 @@ export function cacheFolder(env: NodeJS.ProcessEnv): string {
   return join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'lab');
 }
 
-/** Returns the folder for per-user state, e.g. the list of all labs: `$XDG_STATE_HOME/lab`, else `~/.local/state/lab`. */
+/**
+ * Returns the folder for per-user state, e.g. the list of all labs: `$XDG_STATE_HOME/lab`, else
+ * `~/.local/state/lab`.
+ */
 export function stateFolder(env: NodeJS.ProcessEnv): string {
   const configured = env['XDG_STATE_HOME'];
   // Ignore HOME on Windows: only some shells set it, and all shells must use the same folder.

@@ -26,12 +26,16 @@ export interface InstallOptions {
 
 const installTimeoutMs = 20 * 60_000;
 const busyTimeoutMs = 5 * 60_000;
-/** Older package lists are updated first, because they may refer to versions that the mirrors have removed. */
+/**
+ * Older package lists are updated first, because they may refer to versions that the mirrors have removed.
+ */
 const maxListAgeMs = 24 * 3_600_000;
 
 /**
- * Makes sure that this host has what the QEMU provider needs. As root on Debian or Ubuntu, lists and installs the missing packages.
- * @throws HostError if apt-get fails, or if lab may not install packages; the hint then gives the command that installs them
+ * Makes sure that this host has what the QEMU provider needs. As root on Debian or Ubuntu, lists and installs
+ * the missing packages.
+ * @throws HostError if apt-get fails, or if lab may not install packages; the hint then gives the command
+ *   that installs them
  */
 export async function ensureHostPackages(options: InstallOptions): Promise<void> {
   const missing = missingRequirements(options.host, options.wanted);
@@ -83,7 +87,10 @@ async function installPackages(missing: readonly Requirement[], options: Install
     );
 }
 
-/** Runs `apt-get update` up to three times, because failures are often brief, e.g. a DNS error or a mirror that is syncing. */
+/**
+ * Runs `apt-get update` up to three times, because failures are often brief, e.g. a DNS error or a mirror
+ * that is syncing.
+ */
 async function update(options: InstallOptions): Promise<void> {
   await pRetry(() => aptGet(['update'], options), {
     retries: 2,
@@ -93,8 +100,8 @@ async function update(options: InstallOptions): Promise<void> {
 }
 
 /**
- * Runs apt-get with a time limit and logs its output. apt waits for the lock of dpkg (DPkg::Lock::Timeout), but not for the lock of the
- * package lists, so this function waits for the lists lock itself.
+ * Runs apt-get with a time limit and logs its output. apt waits for the lock of dpkg (DPkg::Lock::Timeout),
+ * but not for the lock of the package lists, so this function waits for the lists lock itself.
  */
 async function aptGet(parameters: readonly string[], options: InstallOptions): Promise<void> {
   const logFile = logFileIn(options.folder);

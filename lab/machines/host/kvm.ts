@@ -7,7 +7,10 @@ export function kvmChoice(env: NodeJS.ProcessEnv = process.env): 'on' | 'off' | 
   return chosen === 'on' || chosen === 'off' ? chosen : undefined;
 }
 
-/** A new group membership needs a new login, which a CI job cannot do. So the advice for CI opens /dev/kvm to all users. */
+/**
+ * A new group membership needs a new login, which a CI job cannot do. So the advice for CI opens /dev/kvm to
+ * all users.
+ */
 const permissionHint =
   'sudo usermod -aG kvm "$USER", then log in again. In a CI job: ' +
   `echo 'KERNEL=="kvm", MODE="0666"' | sudo tee /etc/udev/rules.d/99-kvm.rules && ` +

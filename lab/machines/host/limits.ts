@@ -7,7 +7,10 @@ export interface Limits {
   freeMemoryMib: number;
 }
 
-/** File names of both versions of control groups (Linux, Documentation/admin-guide/cgroup-v2.rst and cgroup-v1/memory.rst). */
+/**
+ * File names of both versions of control groups (Linux, Documentation/admin-guide/cgroup-v2.rst and
+ * cgroup-v1/memory.rst).
+ */
 const memoryFiles = [
   { limit: 'memory.max', used: 'memory.current', cache: /^(?:in)?active_file (\d+)$/gm },
   {
@@ -25,7 +28,10 @@ export function limitsOf(root = '/'): Limits {
   };
 }
 
-/** Returns the folders of this process's cgroup and of all its ancestors. A container sees its own group as the topmost one. */
+/**
+ * Returns the folders of this process's cgroup and of all its ancestors. A container sees its own group as
+ * the topmost one.
+ */
 function cgroupFoldersOf(root: string, controller: string): string[] {
   return textOf(root, 'proc/self/cgroup')
     .split('\n')
@@ -46,7 +52,10 @@ function coresOf(group: string): number {
   return cores > 0 ? cores : Infinity;
 }
 
-/** The cgroup counts the page cache as used. It is counted as free here, because the kernel reclaims it when memory is needed. */
+/**
+ * The cgroup counts the page cache as used. It is counted as free here, because the kernel reclaims it when
+ * memory is needed.
+ */
 function freeBytesOf(group: string): number[] {
   return memoryFiles.flatMap(({ limit, used, cache }) => {
     const limitBytes = Number(textOf(group, limit));

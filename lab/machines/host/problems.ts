@@ -1,6 +1,9 @@
 import { kvmInUseHint, kvmProblem } from './kvm.ts';
 
-/** What QEMU, libvirt and VirtualBox print when the host is at fault, each with a hint. The first match is used. */
+/**
+ * What QEMU, libvirt and VirtualBox print when the host is at fault, each with a hint. The first match is
+ * used.
+ */
 const hints: readonly [RegExp, string][] = [
   [
     /(?:KVM kernel module|kvm): (?:Permission denied|Operation not permitted)/,
@@ -19,7 +22,10 @@ const hints: readonly [RegExp, string][] = [
   [/error while loading shared libraries/, 'reinstall that program'],
 ];
 
-/** Returns how to fix the problem of the host that the output of a hypervisor shows; undefined if it shows none. */
+/**
+ * Returns how to fix the problem of the host that the output of a hypervisor shows; undefined if it shows
+ * none.
+ */
 export function hintForHostProblem(output: string): string | undefined {
   return hints.find(([pattern]) => pattern.test(output))?.[1];
 }

@@ -40,7 +40,10 @@ export function findProgram(name: string, path: string): string | undefined {
     .find(isExecutable);
 }
 
-/** Returns the requirements that are not installed. Starts no process, so it is cheap enough for every command. */
+/**
+ * Returns the requirements that are not installed. Starts no process, so it is cheap enough for every
+ * command.
+ */
 export function missingRequirements(host: HostKind, wanted = requirements): Requirement[] {
   return neededOn(host, wanted).filter((each) => whereIs(each, host) === undefined);
 }
@@ -59,7 +62,9 @@ export function whereIs(requirement: Requirement, host: Pick<HostKind, 'path'>):
   return findProgram(name, host.path) ?? (isExecutable(elsewhere) ? elsewhere : undefined);
 }
 
-/** Returns the first dotted number in a program's stdout or stderr; undefined if it prints none within 5 s. */
+/**
+ * Returns the first dotted number in a program's stdout or stderr; undefined if it prints none within 5 s.
+ */
 export async function versionOf(program: string, argument: string): Promise<string | undefined> {
   const { all } = await execa(program, [argument], {
     timeout: 5000,

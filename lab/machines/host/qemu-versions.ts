@@ -23,7 +23,10 @@ export function qemuProgram(): string {
   return isInPath || !existsSync(redHatQemu) ? usual : redHatQemu;
 }
 
-/** The QEMU features that machines need. Red Hat leaves many devices out, and some systems package them separately. */
+/**
+ * The QEMU features that machines need. Red Hat leaves many devices out, and some systems package them
+ * separately.
+ */
 const requiredFeatures = {
   '-machine': ['pc'],
   '-netdev': ['user', 'stream', 'hubport'],
@@ -76,14 +79,15 @@ export function socketNetdev(id: string, socket: string): string {
 }
 
 /**
- * The option that makes a `-chardev` socket reconnect every second. QEMU 9.2 renamed the option, and 10.2 removed the old name. 11.0.0
- * aborts if the first connection fails (https://gitlab.com/qemu-project/qemu/-/issues/3528); 11.1.3 does not.
+ * The option that makes a `-chardev` socket reconnect every second. QEMU 9.2 renamed the option, and 10.2
+ * removed the old name. 11.0.0 aborts if the first connection fails
+ * (https://gitlab.com/qemu-project/qemu/-/issues/3528); 11.1.3 does not.
  */
 export const reconnectEachSecond = { renamedIn: '9.2', before: 'reconnect=1', since: 'reconnect-ms=1000' };
 
 /**
- * Where a machine's state is saved to and loaded from. This uses `exec:`, because `file:` needs QEMU 8.2. `exec:` takes a shell command, so
- * the paths are passed in environment variables to avoid quoting.
+ * Where a machine's state is saved to and loaded from. This uses `exec:`, because `file:` needs QEMU 8.2.
+ * `exec:` takes a shell command, so the paths are passed in environment variables to avoid quoting.
  */
 export const savedState = {
   saveTo: 'exec:cat > "$LAB_OUTGOING"',

@@ -7,7 +7,9 @@ export interface Requirement {
   name: string;
   /** The path of a program on systems that have it under another name. */
   elsewhere?: string;
-  /** What it is needed for, as the rest of a sentence that begins with "it", e.g. `runs the virtual machines`. */
+  /**
+   * What it is needed for, as the rest of a sentence that begins with "it", e.g. `runs the virtual machines`.
+   */
   why: string;
   /** The oldest supported version, and the argument that makes the program print its version. */
   version?: { least: string; argument: string };
@@ -72,7 +74,10 @@ export const compilerRequirements: readonly Requirement[] = [
   ]),
 ];
 
-/** What packing a Vagrant box needs: the tools that build an image, and those that turn it into a bootable disk and an archive. */
+/**
+ * What packing a Vagrant box needs: the tools that build an image, and those that turn it into a bootable
+ * disk and an archive.
+ */
 export const boxRequirements: readonly Requirement[] = [
   ...requirements.filter((each) => each.name !== 'qemu-system-x86_64'),
   needed('debugfs', "changes the files of a box's disk without mounting it", e2fsprogs),

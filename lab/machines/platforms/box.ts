@@ -29,7 +29,9 @@ export const Box = strictShape({
 });
 export type Box = z.infer<typeof Box>;
 
-/** @throws UsageError that begins with `origin`, the source of the value, and has one line for each problem */
+/**
+ * @throws UsageError that begins with `origin`, the source of the value, and has one line for each problem
+ */
 export function parseBox(value: unknown, origin: string): Box {
   const parsed = Box.safeParse(value);
   if (parsed.success) return parsed.data;

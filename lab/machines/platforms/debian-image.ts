@@ -1,6 +1,9 @@
 import type { Platform } from './platform.ts';
 
-/** Defines the system image of a Debian release. It has the packages of all stacks, because the machines have no Internet access. */
+/**
+ * Defines the system image of a Debian release. It has the packages of all stacks, because the machines have
+ * no Internet access.
+ */
 export function debianImage(suite: string): NonNullable<Platform['image']> {
   return {
     distribution: 'debian',

@@ -3,7 +3,10 @@ import { z } from 'zod';
 import { strictShape } from '../../util/input/strict-schema.ts';
 import { unlessThrows } from '../../util/errors.ts';
 
-/** An HTTP(S) URL with an optional login, port and path. Characters that would need quoting in apt's files are not allowed. */
+/**
+ * An HTTP(S) URL with an optional login, port and path. Characters that would need quoting in apt's files are
+ * not allowed.
+ */
 const address = String.raw`https?://([\w.~%!$&*+=:-]+@)?[A-Za-z0-9.-]+(:\d+)?(/[\w.~%+=:/-]*)?`;
 
 function matching(pattern: string, rule: string) {
@@ -20,7 +23,9 @@ function hasPlainLogin(url: string): boolean {
   return login !== undefined && !/[\s\p{Cc}]/u.test(login);
 }
 
-/** Where the packages of the system image come from. Omitted values are taken from this host's apt settings. */
+/**
+ * Where the packages of the system image come from. Omitted values are taken from this host's apt settings.
+ */
 export const PackageSource = strictShape({
   mirror: matching(address, 'expected an address such as http://mirror.example.com/debian')
     .optional()
@@ -38,7 +43,9 @@ export const PackageSource = strictShape({
 });
 export type PackageSource = z.infer<typeof PackageSource>;
 
-/** Returns the environment variables that pass these settings to a Vagrantfile. A path is relative to `cwd`. */
+/**
+ * Returns the environment variables that pass these settings to a Vagrantfile. A path is relative to `cwd`.
+ */
 export function sourceVariables(
   { mirror, proxy, cloudImage }: PackageSource,
   cwd: string,

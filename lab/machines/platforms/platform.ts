@@ -8,7 +8,10 @@ export interface Platform {
   init: 'systemd' | 'sysv';
   /** Stops the kernel at once, without stopping services; the original HA articles use `halt -f`. */
   haltNowCommand: string;
-  /** The definition of the system image for the provider `qemu`. Absent if the system only runs from a Vagrant box. */
+  /**
+   * The definition of the system image for the provider `qemu`. Absent if the system only runs from a Vagrant
+   * box.
+   */
   image?: {
     distribution: 'debian';
     suite: string;
@@ -19,9 +22,14 @@ export interface Platform {
     disabledUnits?: readonly string[];
     own?: OwnPackages;
   };
-  /** Set if this platform is another one with extra packages. The other's box is copied, and the packages are installed in the copy. */
+  /**
+   * Set if this platform is another one with extra packages. The other's box is copied, and the packages are
+   * installed in the copy.
+   */
   parent?: Platform;
-  /** A public Vagrant box with this system. If `cloudImage` is set, lab builds its own box by default instead. */
+  /**
+   * A public Vagrant box with this system. If `cloudImage` is set, lab builds its own box by default instead.
+   */
   box?: Box;
   /** The public box for VirtualBox, if it differs from `box`. */
   virtualboxBox?: Box;
@@ -30,18 +38,25 @@ export interface Platform {
   /** Devices that its kernel has drivers for; absent means virtio. */
   nicModel?: 'virtio' | 'e1000';
   diskBus?: 'virtio' | 'ide';
-  /** The algorithms for an old SSH server that supports no current ones; absent means the library's defaults. */
+  /**
+   * The algorithms for an old SSH server that supports no current ones; absent means the library's defaults.
+   */
   ssh?: { kex?: readonly string[]; serverHostKey?: readonly string[]; cipher?: readonly string[] };
 }
 
 /** A user's packages. They are installed last, and replace those of Debian. */
 export interface OwnPackages {
   debs: readonly { file: string; sha256: string }[];
-  /** `source` is a line of sources.list without `deb`; `key` is the repository's ASCII-armoured signing key. */
+  /**
+   * `source` is a line of sources.list without `deb`; `key` is the repository's ASCII-armoured signing key.
+   */
   apt?: { source: string; key: string; packages: readonly string[] };
 }
 
-/** Returns the box that is made from Debian's cloud image, if any. Its name has no slash, so Vagrant never looks for it in a registry. */
+/**
+ * Returns the box that is made from Debian's cloud image, if any. Its name has no slash, so Vagrant never
+ * looks for it in a registry.
+ */
 export function baseBox({ name, cloudImage }: Pick<Platform, 'name' | 'cloudImage'>): Box | undefined {
   return cloudImage === true ? { name: `lab-base-${name}` } : undefined;
 }

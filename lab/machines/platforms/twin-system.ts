@@ -23,7 +23,10 @@ const disabledUnits = [
 
 export type TwinSystem = Platform & { image: NonNullable<Platform['image']> };
 
-/** Twins have separate images, so that their extra packages do not slow down the image build for the built-in stacks. */
+/**
+ * Twins have separate images, so that their extra packages do not slow down the image build for the built-in
+ * stacks.
+ */
 function twinSystemOf(release: number, parent: Platform, extraPackages: readonly string[]): TwinSystem {
   const image = debianImage(parent.image?.suite ?? '');
   return {

@@ -4,7 +4,10 @@ import { oneOf, strictShape } from '../../util/input/strict-schema.ts';
 import { catalogue, type FindingId } from './catalogue.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
-/** An entry of `accept` in lab.yaml. Without `file` or `line`, it accepts the finding in any file or on any line. */
+/**
+ * An entry of `accept` in lab.yaml. Without `file` or `line`, it accepts the finding in any file or on any
+ * line.
+ */
 export const Acceptance = strictShape({
   id: oneOf(Object.keys(catalogue) as [FindingId, ...FindingId[]]),
   file: z.string().optional(),

@@ -51,8 +51,10 @@ const rules: readonly Rule[] = [
 ];
 
 /**
- * Returns what is wrong with a cluster, the most serious finding first. A finding that both servers have is reported once.
- * @param answers what Pacemaker's and Corosync's tools say about each server's files; without them, some rules find nothing
+ * Returns what is wrong with a cluster, the most serious finding first. A finding that both servers have is
+ * reported once.
+ * @param answers what Pacemaker's and Corosync's tools say about each server's files; without them, some
+ *   rules find nothing
  */
 export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): AuditFinding[] {
   const seen = new Map<string, AuditFinding[]>();

@@ -127,7 +127,8 @@ function missingExports(configuration: Configuration): Gap[] {
 function missingOfKeepalived(configuration: Configuration): Gap[] {
   const { scripts = [], unchecked = [], lines = [] } = configuration.keepalived ?? {};
   const missingScripts = scripts.filter(({ source }) => source === undefined);
-  // `lab collect` follows all wildcard includes without braces, so one that matches nothing is no missing file.
+  // `lab collect` follows all wildcard includes without braces, so one that matches nothing is no missing
+  // file.
   const isFollowed = (text: string): boolean => isCollected(configuration) && /^[^{]*\*[^{]*$/.test(text);
   const missingIncludes = lines.filter(({ text }) => include.test(text) && !isFollowed(text));
   const mounts = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'filesystem') : [];

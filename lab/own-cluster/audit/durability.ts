@@ -25,7 +25,8 @@ export const earlyAcknowledgement: Rule = (configuration) => [
   ...drbdOptionLists(configuration).flatMap((options, n) => {
     const protocol = optionOf(options, 'protocol');
     if (protocol === undefined || !/^[AB]$/i.test(protocol.value)) return [];
-    // Protocols A and B are the usual choice for a remote replica outside the cluster, so that case is only a warning.
+    // Protocols A and B are the usual choice for a remote replica outside the cluster, so that case is only a
+    // warning.
     const { hosts = [] } = configuration.drbd?.resources[n] ?? {};
     const isPeerInCluster = configuration.keepalived !== undefined || areClusterNodes(configuration, hosts);
     return finding('async-replication', seriousIf(isPeerInCluster), protocol.at, {

@@ -43,7 +43,10 @@ export function unfenceable(configuration: Configuration): string[] {
 const usesFencing = (configuration: Configuration): boolean =>
   configuration.cib !== undefined && !isFencingOff(configuration);
 
-/** Finds servers that are fenced through the same BMC. This is only a warning, because the addresses may be anonymised. */
+/**
+ * Finds servers that are fenced through the same BMC. This is only a warning, because the addresses may be
+ * anonymised.
+ */
 export const sameController: Rule = (configuration) => {
   const nodes = usesFencing(configuration) ? clusterMembersOf(configuration).map(({ name }) => name) : [];
   const owners = new Map<string, string>();
@@ -52,7 +55,8 @@ export const sameController: Rule = (configuration) => {
       .filter(({ type }) => /^(?:fence_(?:ipmilan(?:plus)?|ilo\d?|idrac|imm)|external\/ipmi)$/.test(type))
       .flatMap(({ params }, _, devices) => {
         const address = optionOf(params, 'ip', 'ipaddr');
-        // Without a host list, we cannot tell which node a device is meant for. Skip it, unless no other BMC can fence this node.
+        // Without a host list, we cannot tell which node a device is meant for. Skip it, unless no other BMC
+        // can fence this node.
         const targets =
           valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname') ??
           (devices.length > 1 ? undefined : node);
@@ -99,7 +103,8 @@ export const fenceRace: Rule = (configuration) => {
   const powerDevices = resourcesOf(configuration, 'fence').filter(
     ({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type),
   );
-  // The race is decided in the first fencing level that can switch a server off, so the devices of later levels are left out too.
+  // The race is decided in the first fencing level that can switch a server off, so the devices of later
+  // levels are left out too.
   const hasPowerDevice = (level: string[]): boolean => powerDevices.some(({ id }) => level.includes(id));
   const fallbacks = nodes.flatMap((node) =>
     fencingLevelsOf(configuration, node).filter(hasPowerDevice).slice(1).flat(),
@@ -132,7 +137,8 @@ export const fenceRace: Rule = (configuration) => {
   );
   const [seconds = 0] = fixedDelays;
   if (fixedDelays.some((each) => each !== seconds)) return [];
-  // A delay such as `node1:5s` comes out as 0 if no node is called node1. The names may have been anonymised, so report no race.
+  // A delay such as `node1:5s` comes out as 0 if no node is called node1. The names may have been anonymised,
+  // so report no race.
   if (seconds === 0 && hasAny(/^(?:delay|pcmk_delay_base)$/)) return [];
   const delay = racingDevices.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
   return finding('fence-race', 'warning', deviceToDelay.at, {
@@ -147,13 +153,15 @@ export const fenceDelayTooLong: Rule = (configuration) => {
   const properties = configuration.cib?.properties ?? [];
   if (!usesFencing(configuration)) return [];
   const isVersionKnown = versionOf(configuration, 'Pacemaker') !== undefined;
-  // Since 2.1.6, Pacemaker extends the fencing timeout by priority-fencing-delay, so that delay cannot use it up.
+  // Since 2.1.6, Pacemaker extends the fencing timeout by priority-fencing-delay, so that delay cannot use it
+  // up.
   const extendsTimeout = isVersionKnown && !isOlderThan(configuration, 'Pacemaker', '2.1.6');
   const priorityDelay = extendsTimeout ? undefined : priorityDelayOf(configuration);
   const nodes = clusterMembersOf(configuration).map(({ name }) => name);
   const action = propertyOf(properties, 'fencing-action')?.value.endsWith('off') ? 'off' : 'reboot';
   return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
-    // If a fencing level has several devices, Pacemaker performs a reboot as `off` and then `on`, so pcmk_off_timeout applies.
+    // If a fencing level has several devices, Pacemaker performs a reboot as `off` and then `on`, so
+    // pcmk_off_timeout applies.
     const sharesLevel = nodes.some((node) =>
       fencingLevelsOf(configuration, node).some((ids) => ids.length > 1 && ids.includes(id)),
     );
@@ -161,8 +169,8 @@ export const fenceDelayTooLong: Rule = (configuration) => {
     const timeout = deviceTimeout ?? propertyOf(properties, 'fencing-timeout');
     const seconds = secondsOf(timeout?.value ?? '60');
     const msgwait = type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined;
-    // `delay` and `msgwait` count towards the timeout of the agent. priority-fencing-delay counts towards the timeout of the whole
-    // operation, which is 20 % longer.
+    // `delay` and `msgwait` count towards the timeout of the agent. priority-fencing-delay counts towards the
+    // timeout of the whole operation, which is 20 % longer.
     const delays = [
       { option: optionOf(params, 'delay'), limitSeconds: seconds, isCertain: true },
       { option: msgwait, limitSeconds: seconds, isCertain: true },
@@ -191,7 +199,8 @@ export const watchdogWithoutSbd: Rule = (configuration) => {
   const sbdTimeout = optionOf(configuration.sbd, 'SBD_WATCHDOG_TIMEOUT');
   const hasSbd = sbdOf(configuration) !== undefined;
   if (property === undefined) return [];
-  // Without SBD's configuration file, its timeout is unknown. Use 0 then, so that Pacemaker's timeout is never reported as shorter.
+  // Without SBD's configuration file, its timeout is unknown. Use 0 then, so that Pacemaker's timeout is
+  // never reported as shorter.
   const timeout = sbdTimeout?.value ?? (configuration.sbd.length > 0 ? String(defaultWatchdogSeconds) : '0');
   if (hasSbd && !(secondsOf(property.value) < secondsOf(timeout))) return [];
   return finding('watchdog-without-sbd', 'serious', property.at, {
@@ -224,11 +233,13 @@ export const watchdogShorterThanQdeviceTimeout: Rule = (configuration) => {
   const seconds = secondsOf(sbd?.watchdog?.value ?? String(defaultWatchdogSeconds));
   if (sbd === undefined || device === undefined || 1000 * seconds >= device.syncMs) return [];
   const hasSbdFile = configuration.sbd.length > 0;
-  // With a disk, the timeout is in the disk's header. Without one, it is in SBD's configuration file, or else has its default.
+  // With a disk, the timeout is in the disk's header. Without one, it is in SBD's configuration file, or else
+  // has its default.
   const isTimeoutKnown = sbd.disks.length > 0 ? sbd.watchdog !== undefined : hasSbdFile;
   const at = sbd.watchdog?.at ?? device.at;
   const message = `The quorum device may take ${device.syncMs / 1000} s to vote (sync_timeout), but the SBD watchdog waits only ${seconds} s${isTimeoutKnown ? '' : ' by default'}.`;
-  // With so short a timeout, SBD cannot rely on quorum, so it depends on its disk. Without a disk, the problem is more serious.
+  // With so short a timeout, SBD cannot rely on quorum, so it depends on its disk. Without a disk, the
+  // problem is more serious.
   return sbd.disks.length > 0
     ? finding('sbd-needs-disk', 'warning', at, {
         message,

@@ -5,8 +5,9 @@ import type { Answers } from './ask/answers.ts';
 import type { FindingId } from './catalogue.ts';
 
 /**
- * `serious`: nothing runs, nothing takes over, or writes are lost. `warning`: clients or operators will notice. `note`: for information only.
- * If the harm depends on something that the files do not show, the finding states that condition and has a lower severity.
+ * `serious`: nothing runs, nothing takes over, or writes are lost. `warning`: clients or operators will
+ * notice. `note`: for information only. If the harm depends on something that the files do not show, the
+ * finding states that condition and has a lower severity.
  */
 export const severities = ['serious', 'warning', 'note'] as const;
 
@@ -27,7 +28,10 @@ export interface AuditFinding extends Place {
    * printed.
    */
   preventsStart?: boolean;
-  /** What the finding concerns, e.g. servers, resources or an IP address. Reports compare that with what failed in a run. Not printed. */
+  /**
+   * What the finding concerns, e.g. servers, resources or an IP address. Reports compare that with what
+   * failed in a run. Not printed.
+   */
   about?: string[];
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
   set?: string[];

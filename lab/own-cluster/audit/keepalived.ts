@@ -2,7 +2,10 @@ import { managerOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import { finding, type Rule } from './finding.ts';
 
-/** Finds `drbdadm primary --force` in keepalived scripts. lab models such a promotion as a resource with a `script:` agent. */
+/**
+ * Finds `drbdadm primary --force` in keepalived scripts. lab models such a promotion as a resource with a
+ * `script:` agent.
+ */
 export const forcedPromotion: Rule = (configuration) =>
   resourcesOf(configuration, 'drbd')
     .filter(({ agent, params }) => agent.startsWith('script:') && valueOf(params, 'force') !== undefined)
@@ -20,7 +23,8 @@ export const stopKeepsDisk: Rule = (configuration) => {
   const [disk] = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : [];
   const shutdownLine = keepalived?.lines.find(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text));
   const script = keepalived?.scripts.find(({ text: path }) => shutdownLine?.text.includes(path))?.source;
-  // Assume that a shutdown_script demotes DRBD if its file was not collected, mentions DRBD, or seems to call another script.
+  // Assume that a shutdown_script demotes DRBD if its file was not collected, mentions DRBD, or seems to call
+  // another script.
   const mayDemote =
     script === undefined || /^[^#\n]*(?:drbd|\.sh\b|\/(?:etc|usr\/local)\/)/m.test(script.text);
   if (disk === undefined || (shutdownLine !== undefined && mayDemote)) return [];

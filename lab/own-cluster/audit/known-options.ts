@@ -5,8 +5,8 @@ import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 
 /**
- * Option names that no tool can list, and the rule that finds misspelt ones. Sources: Pacemaker Explained 1.1 to 3.0,
- * corosync.conf(5), votequorum(5), corosync-qdevice(8), ha.cf(5).
+ * Option names that no tool can list, and the rule that finds misspelt ones. Sources: Pacemaker Explained 1.1
+ * to 3.0, corosync.conf(5), votequorum(5), corosync-qdevice(8), ha.cf(5).
  */
 
 export const words = (text: string): string[] => text.trim().split(/\s+/);
@@ -54,7 +54,10 @@ const haCfDirectives = words(`
   msgfmt nice_failback node pacemaker ping ping6 ping_group hbaping realtime respawn failfast rtprio serial stonith stonith_host
   traditional_compression ucast ucast6 udp udpport use_logd uuidfrom warntime watchdog`);
 
-/** Finds misspelt options. A name that resembles no known one is accepted: it may be user-defined or from another version. */
+/**
+ * Finds misspelt options. A name that resembles no known one is accepted: it may be user-defined or from
+ * another version.
+ */
 export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
   const resources = cib?.resources ?? [];
   const corosyncNames = [

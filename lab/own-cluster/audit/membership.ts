@@ -17,7 +17,8 @@ export const unknownNode: Rule = (configuration) => {
   const drbdHosts = (drbd?.resources ?? []).flatMap(({ hosts }) => hosts);
   const hostNameFile = sources.find(({ kind }) => kind === 'hostname');
   const hostName = hostNameFile?.text.replace(/#.*/g, '').trim() ?? '';
-  // DRBD 9 compares host names case-insensitively, and ignores the domain if only one of the two names has a domain.
+  // DRBD 9 compares host names case-insensitively, and ignores the domain if only one of the two names has a
+  // domain.
   const matchesInDrbd9 = drbdHosts.some(({ name }) =>
     name.includes('.') && hostName.includes('.')
       ? name.toLowerCase() === hostName.toLowerCase()
@@ -46,7 +47,8 @@ export const unknownNode: Rule = (configuration) => {
         ({ name }) => !corosyncNames.some((each) => isSameNode(each, name, [corosyncNames, pacemakerNames])),
       )
       .map(({ name, at }, _, unknown) =>
-        // A node that was removed permanently may still be listed, so this is serious only if all nodes are unknown.
+        // A node that was removed permanently may still be listed, so this is serious only if all nodes are
+        // unknown.
         finding('unknown-node', seriousIf(unknown.length === cib?.nodes.length), at, {
           message: `Pacemaker has the node ${name}, but Corosync has only ${corosyncNames.join(' and ')}.`,
           consequence:
@@ -54,12 +56,14 @@ export const unknownNode: Rule = (configuration) => {
           remedy,
         }),
       ),
-    // Only resources with two hosts are checked, because a third DRBD host may be a tiebreaker outside the cluster.
+    // Only resources with two hosts are checked, because a third DRBD host may be a tiebreaker outside the
+    // cluster.
     ...(members.length === 0 ? [] : (drbd?.resources ?? []))
       .flatMap(({ hosts }) => (hosts.length === 2 ? hosts : []))
       .filter((host) => host.name !== '' && !hasPlaceholder(host.name) && !isMember(host))
       .map(({ name, at }) =>
-        // Corosync's node names may differ from the host names, so this is serious only if the cluster is known to use host names.
+        // Corosync's node names may differ from the host names, so this is serious only if the cluster is
+        // known to use host names.
         finding('unknown-node', seriousIf(nodesUseHostNames), at, {
           message: `DRBD replicates to ${name}, but the cluster has only ${members.map((each) => each.name).join(' and ')}.`,
           consequence:

@@ -96,7 +96,10 @@ function scopeOf({ nfsConf }: Configuration, server: Resource): string | undefin
   return valueOf(effectiveParams(server), 'nfs_server_scope') ?? valueOf(nfsConf, 'nfsd.scope');
 }
 
-/** Returns the settings that put an NFS server's state on its file system. Only for an uncloned OCF resource without nfs_shared_infodir. */
+/**
+ * Returns the settings that put an NFS server's state on its file system. Only for an uncloned OCF resource
+ * without nfs_shared_infodir.
+ */
 function settingsThatMoveState(configuration: Configuration, server: Resource): string[] {
   const { id, agent, params } = server;
   const mount = movingWith(configuration, server).find((each) => kindOf(each) === 'filesystem');
@@ -108,13 +111,19 @@ function settingsThatMoveState(configuration: Configuration, server: Resource): 
   ];
 }
 
-/** Where each version of NFS remembers its clients: the option in nfs.conf, and the default folders of various distributions. */
+/**
+ * Where each version of NFS remembers its clients: the option in nfs.conf, and the default folders of various
+ * distributions.
+ */
 const lockState = [
   { version: 'vers3', option: 'statd.state-directory-path', folders: ['sm', 'statd/sm'] },
   { version: 'vers4', option: 'nfsdcld.storagedir', folders: ['nfsdcld', 'nfsdcltrack', 'v4recovery'] },
 ];
 
-/** Returns true if the state of every enabled NFS version fails over. Without `server` (an nfsserver resource), checks NFS-Ganesha. */
+/**
+ * Returns true if the state of every enabled NFS version fails over. Without `server` (an nfsserver
+ * resource), checks NFS-Ganesha.
+ */
 function isStateShared(configuration: Configuration, server?: Resource): boolean {
   const { nfsConf, sources, haresources } = configuration;
   const fileSystems = resourcesOf(configuration, 'filesystem');
@@ -128,7 +137,8 @@ function isStateShared(configuration: Configuration, server?: Resource): boolean
   const mounts = fileSystems
     .filter((each) => isInPlainClone(each) || movesWithNfsResource(each))
     .map(({ params }) => valueOf(params, 'directory'));
-  // If the configuration has no Filesystem resource, assume that any folder outside /var/lib/nfs moves with the service.
+  // If the configuration has no Filesystem resource, assume that any folder outside /var/lib/nfs moves with
+  // the service.
   const isOnFailoverStorage = (folder: string | undefined): boolean =>
     folder !== undefined &&
     (fileSystems.length === 0
@@ -155,13 +165,19 @@ function isStateShared(configuration: Configuration, server?: Resource): boolean
     );
 }
 
-/** Returns true if a portblock resource covers this address. If its `ip` is a subnet or a host name, assumes that it does. */
+/**
+ * Returns true if a portblock resource covers this address. If its `ip` is a subnet or a host name, assumes
+ * that it does.
+ */
 function appliesTo(block: Resource, address: Resource): boolean {
   const [blocked = '', served = ''] = [block, address].map(({ params }) => valueOf(params, 'ip'));
   return !isIPv4(blocked) || !isIPv4(served) || blocked === served;
 }
 
-/** Finds addresses that can start before an exportfs resource. /etc/exports is safe: it is loaded before nfsd answers. */
+/**
+ * Finds addresses that can start before an exportfs resource. /etc/exports is safe: it is loaded before nfsd
+ * answers.
+ */
 export const addressBeforeExport: Rule = (configuration, toolResults) => {
   const startSequence =
     possibleStarts(configuration, toolResults).find((each) =>
@@ -183,7 +199,8 @@ export const addressBeforeExport: Rule = (configuration, toolResults) => {
     );
     const exportNotAwaitedBy = (resource: Resource): Resource | undefined =>
       exports.find((each) => prerequisitesOf.get(resource)?.has(each) !== true);
-    // A block protects the clients only if it is in place before the address or the NFS server can answer them.
+    // A block protects the clients only if it is in place before the address or the NFS server can answer
+    // them.
     const nfsServers = group.filter((each) => kindOf(each) === 'nfs');
     const isBlockedUntilExported = (address: Resource): boolean => {
       const actions = (action: string): Resource[] =>
@@ -193,7 +210,8 @@ export const addressBeforeExport: Rule = (configuration, toolResults) => {
       return actions('block').some(isInTime) && actions('unblock').some((each) => !exportNotAwaitedBy(each));
     };
     const exposed = addresses.filter((each) => exportNotAwaitedBy(each) && !isBlockedUntilExported(each));
-    // If one address is protected, it is probably the one that clients mount. In that case, report the others only as notes.
+    // If one address is protected, it is probably the one that clients mount. In that case, report the others
+    // only as notes.
     const hasSafeAddress = exposed.length < addresses.length;
     return exposed.flatMap((address) => {
       const lateExport = exportNotAwaitedBy(address);
@@ -203,7 +221,8 @@ export const addressBeforeExport: Rule = (configuration, toolResults) => {
         message: `The address ${address.id} can start before the export ${lateExport.id}, and stop after it.`,
         consequence: `${hasSafeAddress ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
         remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is active.',
-        about: exports.map(({ id }) => id), // The report of a run cites this finding only if one of these exports was missing.
+        // The report of a run cites this finding only if one of these exports was missing.
+        about: exports.map(({ id }) => id),
       });
     });
   });

@@ -9,7 +9,10 @@ import { agentsWithoutData, containerVolumesOf, isUnknownStorage } from './data/
 import { storageNeedsOf } from './data/needs.ts';
 import { groupBy } from '../../util/group-by.ts';
 
-/** Returns the ways in which the whole cluster may start. Each lists which resource starts on which node, and what it waits for. */
+/**
+ * Returns the ways in which the whole cluster may start. Each lists which resource starts on which node, and
+ * what it waits for.
+ */
 export function possibleStarts(configuration: Configuration, { simulations }: Answers): Activation[][] {
   const { byNode = [], startsWithDisksOnDifferentNodes = [] } = simulations ?? {};
   return configuration.cib === undefined
@@ -17,7 +20,10 @@ export function possibleStarts(configuration: Configuration, { simulations }: An
     : [...byNode.map(({ start }) => start), ...startsWithDisksOnDifferentNodes];
 }
 
-/** Returns the severity of a missing constraint: `serious`, or `warning` if the CIB is partial or the simulation uncertain. */
+/**
+ * Returns the severity of a missing constraint: `serious`, or `warning` if the CIB is partial or the
+ * simulation uncertain.
+ */
 export const missingConstraintSeverity = ({ cib }: Configuration, { simulations }: Answers) =>
   seriousIf(cib?.isPartial !== true && simulations?.whyUnreliable === undefined);
 
@@ -26,7 +32,8 @@ export const notTiedToData: Rule = (configuration, toolResults) => {
   const problems = possibleStarts(configuration, toolResults).flatMap((start) =>
     start.flatMap(({ resource, node, waitsFor }) =>
       (needs.get(resource) ?? []).flatMap(({ anyOf, isSure }) => {
-        // The resource needs one of the storage resources in `anyOf`. If `isSure` is false, that need is only likely.
+        // The resource needs one of the storage resources in `anyOf`. If `isSure` is false, that need is only
+        // likely.
         const dataOnThisNode = anyOf.filter((data) =>
           start.some((each) => each.resource === data && each.node === node),
         );
@@ -36,7 +43,8 @@ export const notTiedToData: Rule = (configuration, toolResults) => {
       }),
     ),
   );
-  // Report only the worst problem of each resource group. It is sorted last, so it replaces the group's other problems in the map.
+  // Report only the worst problem of each resource group. It is sorted last, so it replaces the group's other
+  // problems in the map.
   const worst = new Map(
     problems
       .toReversed()
@@ -62,14 +70,17 @@ export const notTiedToData: Rule = (configuration, toolResults) => {
         configuration.cib === undefined
           ? `Start it after ${data.id}, in the same line or script.`
           : `Colocate it with ${colocationTarget} with the score INFINITY, and order it to start after that resource is ${isPromotable(data) ? 'promoted' : 'started'}.`,
-      // The report of a run cites this finding only if the resource in `about` failed to start before its data was promoted or mounted.
-      // Runs only record promotions of DRBD and mounts. For other storage, such as LVM, `about` is empty, and no report cites the finding.
+      // The report of a run cites this finding only if the resource in `about` failed to start before its
+      // data was promoted or mounted. Runs only record promotions of DRBD and mounts. For other storage, such
+      // as LVM, `about` is empty, and no report cites the finding.
       about: ['drbd', 'filesystem'].includes(kindOf(data)) && !isPromotable(resource) ? [resource.id] : [],
     });
   });
 };
 
-/** Reports resources that can start without any storage resource, and whose data location is unknown to lab. */
+/**
+ * Reports resources that can start without any storage resource, and whose data location is unknown to lab.
+ */
 export const unknownDataLocation: Rule = (configuration, toolResults) => {
   const needs = storageNeedsOf(configuration);
   const all = [...needs.keys()];
@@ -78,7 +89,8 @@ export const unknownDataLocation: Rule = (configuration, toolResults) => {
   const disks = all.filter((each) => ['drbd', 'volumes'].includes(kindOf(each)));
   const unknownStorage = all.filter(isUnknownStorage);
   const rawDisks = disks.filter((each) => !neededByOthers.has(each));
-  // A service keeps its data on the top layer of storage. Storage that lab does not know, such as ZFS, is taken to lie on top of the disks.
+  // A service keeps its data on the top layer of storage. Storage that lab does not know, such as ZFS, is
+  // taken to lie on top of the disks.
   const serviceStorage = [...mounts, ...(unknownStorage.length > 0 ? unknownStorage : rawDisks)];
   const mayHaveData = (each: Resource): boolean =>
     needs.get(each)?.length === 0 &&
@@ -121,7 +133,8 @@ export const addressElsewhere: Rule = (configuration, toolResults) => {
       ({ resource }) => kindOf(resource) === 'address' && !isInPlainClone(resource),
     );
     const running = new Set(start.map(({ resource }) => resource));
-    // Skip an address if a part of its service does not start at all; the finding no-takeover reports that case.
+    // Skip an address if a part of its service does not start at all; the finding no-takeover reports that
+    // case.
     const misplaced = addresses.filter(
       ({ resource, node }) =>
         services.every((each) => each.node !== node) &&
@@ -138,7 +151,8 @@ export const addressElsewhere: Rule = (configuration, toolResults) => {
         message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,
         consequence: 'Clients of this address then reach a server without the service.',
         remedy: 'Add the address to the service group, or colocate it with the service (score INFINITY).',
-        about: [valueOf(resource.params, 'ip') ?? ''], // The report of a run cites this finding only if this IP address was misplaced.
+        // The report of a run cites this finding only if this IP address was misplaced.
+        about: [valueOf(resource.params, 'ip') ?? ''],
       }),
     );
   });

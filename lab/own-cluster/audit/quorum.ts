@@ -10,8 +10,9 @@ import { unfenceable } from './fencing.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
 /**
- * Counts the votes of Corosync 2 or 3; undefined without a quorum section. `total` is NaN if the number of nodes is unknown. It includes
- * `ofDevice`, the votes of the quorum device. If there are more than two votes, `heavy` is a node with at least half of them.
+ * Counts the votes of Corosync 2 or 3; undefined without a quorum section. `total` is NaN if the number of
+ * nodes is unknown. It includes `ofDevice`, the votes of the quorum device. If there are more than two votes,
+ * `heavy` is a node with at least half of them.
  */
 export function votesOf(configuration: Configuration) {
   const corosync = corosyncOf(configuration);
@@ -115,8 +116,8 @@ function bootsAloneConsequence(configuration: Configuration): string {
 }
 
 /**
- * Finds an unnecessary no-quorum-policy=ignore. Skips two-vote clusters without two_node: with heartbeat or Corosync 1 they need
- * this policy, and with a newer Corosync the rule `votes` reports them.
+ * Finds an unnecessary no-quorum-policy=ignore. Skips two-vote clusters without two_node: with heartbeat or
+ * Corosync 1 they need this policy, and with a newer Corosync the rule `votes` reports them.
  */
 export const ignoresQuorum: Rule = (configuration) => {
   const policy = optionOf(configuration.cib?.properties, 'no-quorum-policy');
@@ -187,7 +188,8 @@ function followsPing(configuration: Configuration, resource: Resource): boolean 
   );
   const scoreOf = (params: Option[]): number =>
     Number(valueOf(params, 'multiplier') ?? 1) * (valueOf(params, 'host_list') ?? '').split(' ').length;
-  // A rule must test a node attribute other than #uname, or use the result as a score that outweighs the stickiness.
+  // A rule must test a node attribute other than #uname, or use the result as a score that outweighs the
+  // stickiness.
   const usesResult = ({ attributes, children }: Element): boolean =>
     'score-attribute' in attributes
       ? pings.length === 0 || pings.some((each) => scoreOf(each) > stickiness)
@@ -195,7 +197,9 @@ function followsPing(configuration: Configuration, resource: Resource): boolean 
   return locationsOf(configuration).some(usesResult) || pings.some((each) => optionOf(each, 'failure_score'));
 }
 
-/** Finds clusters that do not monitor their link to the clients. Just a note, as that link may well be a bond. */
+/**
+ * Finds clusters that do not monitor their link to the clients. Just a note, as that link may well be a bond.
+ */
 export const clientLinkNotMonitored: Rule = (configuration) => {
   const [address] = resourcesOf(configuration, 'address');
   const { haCf = [], cib } = configuration;

@@ -7,11 +7,15 @@ import { isOlderThan, versionOf } from '../versions.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { neverPromoted, runsTwice } from './storage.ts';
 
-/** lab runs crm_verify from Pacemaker 2.1. If the user has another major release, the errors are reported as `not-checked`. */
+/**
+ * lab runs crm_verify from Pacemaker 2.1. If the user has another major release, the errors are reported as
+ * `not-checked`.
+ */
 export const rejectedByPacemaker: Rule = (configuration) => {
   const { cib } = configuration;
   const userVersion = versionOf(configuration, 'Pacemaker');
-  // no-quorum-policy=fence is valid since Pacemaker 2.1.9, so the error that lab's older crm_verify reports about it is dropped.
+  // no-quorum-policy=fence is valid since Pacemaker 2.1.9, so the error that lab's older crm_verify reports
+  // about it is dropped.
   const hasNewerQuorumPolicy =
     valueOf(cib?.properties, 'no-quorum-policy') === 'fence' &&
     !isOlderThan(configuration, 'Pacemaker', '2.1.9');
@@ -29,7 +33,8 @@ export const rejectedByPacemaker: Rule = (configuration) => {
 };
 
 export const rejectedByAgent: Rule = (configuration, toolResults) => {
-  // Skip what `runsTwice` and `neverPromoted` report, because they have clearer messages for the same mistakes.
+  // Skip what `runsTwice` and `neverPromoted` report, because they have clearer messages for the same
+  // mistakes.
   const reported = [...runsTwice(configuration, toolResults), ...neverPromoted(configuration)].map(placeText);
   return (configuration.cib?.refusals ?? []).flatMap((refusal) => {
     const [resource] = membersOf(configuration, refusal.id);
@@ -52,7 +57,8 @@ function agentRefusal(
     const version = versionOf(configuration, 'resource-agents');
     const isOld = isOlderThan(configuration, 'resource-agents', acceptedSince);
     if (version !== undefined && !isOld) return undefined;
-    // Red Hat and SUSE backport changes to their agents, so the version number is reliable only for Debian and Ubuntu.
+    // Red Hat and SUSE backport changes to their agents, so the version number is reliable only for Debian
+    // and Ubuntu.
     const isDebian = /Debian|Ubuntu/.test(versionOf(configuration, 'system') ?? '');
     const hasDebianAgents = version === '4.12.0' || (isOld && isDebian);
     if (!hasDebianAgents)
@@ -71,7 +77,9 @@ function agentRefusal(
   });
 }
 
-/** Much older agents may accept what those in the sandbox refuse, and a stopped resource never runs its agent. */
+/**
+ * Much older agents may accept what those in the sandbox refuse, and a stopped resource never runs its agent.
+ */
 function isCertainRefusal({ since }: Refusal, resource: Resource, configuration: Configuration): boolean {
   const isMuchOlder =
     isOlderThan(configuration, 'resource-agents', '4') || isOlderThan(configuration, 'Pacemaker', '2');
@@ -134,7 +142,9 @@ function fileErrorIn(errors: string): { line: number | undefined; reason: string
   return { line: line === undefined ? undefined : Number(line), reason };
 }
 
-/** Returns true if the user's version of Corosync is certain to have the same error as the one in the sandbox. */
+/**
+ * Returns true if the user's version of Corosync is certain to have the same error as the one in the sandbox.
+ */
 function failsOnServers(reason: string, source: Source, configuration: Configuration): boolean {
   // The error may be due to the values with which lab has filled in placeholders.
   if (/unknown-\d|198\.18\.255/.test(source.text)) return false;

@@ -63,7 +63,8 @@ export const handlerOfOtherVersion: Rule = (configuration) => {
       const [scriptVersion, otherVersion] = nine === undefined ? ['8.4', '9'] : ['9', '8.4'];
       if (script === undefined || !possible.includes(otherVersion)) return [];
       const isSure = possible.length === 1;
-      // Only a warning with DRBD 8.4, because the script for DRBD 9 still sets its constraint when replication is cut.
+      // Only a warning with DRBD 8.4, because the script for DRBD 9 still sets its constraint when
+      // replication is cut.
       const severity = !isSure ? 'note' : otherVersion === '8.4' ? 'warning' : 'serious';
       return finding('handler-of-other-version', severity, at, {
         message: `${script} is for DRBD ${scriptVersion}, ${isSure ? `but these files are for DRBD ${otherVersion}` : 'and these files do not say which version you run'}.`,

@@ -22,12 +22,16 @@ const comparableLines = (source: Source): Line[] =>
     .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }))
     .filter(({ text }) => withoutNodeName(text) !== 'SBD_OPTS=');
 
-/** Adds to each line a `key` by which lines are compared. For DRBD and Corosync, the key includes the enclosing sections. */
+/**
+ * Adds to each line a `key` by which lines are compared. For DRBD and Corosync, the key includes the
+ * enclosing sections.
+ */
 function keyedLines(source: Source): (Line & { key: string })[] {
   const sections: string[] = [];
   const hasSections = source.kind === 'drbd' || source.kind === 'corosync';
   const lines = comparableLines(source);
-  // Corosync's `node` and `interface` sections have no names, so identify each by its first address or its number.
+  // Corosync's `node` and `interface` sections have no names, so identify each by its first address or its
+  // number.
   const identityOf = (start: number): string =>
     lines.slice(start, start + 20).find(({ text }) => /^(?:ring0_addr|(?:link|ring)number|\})/.test(text))
       ?.text ?? '';
@@ -67,7 +71,10 @@ export function serversDiffer({ configurations: [first, ...otherServers] }: OwnC
     });
 }
 
-/** Finds files that one server has and another lacks. A file is not missing if the same lines are there under another file name. */
+/**
+ * Finds files that one server has and another lacks. A file is not missing if the same lines are there under
+ * another file name.
+ */
 export function missingCopies(cluster: OwnCluster): AuditFinding[] {
   const { configurations } = cluster;
   const ownerOf = ({ file }: Source) => configurations.find(({ folder }) => file.startsWith(`${folder}/`));

@@ -14,7 +14,9 @@ interface Protection {
   policy: Option | undefined;
   handler: Option | undefined;
   quorum: Option | undefined;
-  /** A missing include file may contain an option, so most findings are serious only if all files are present. */
+  /**
+   * A missing include file may contain an option, so most findings are serious only if all files are present.
+   */
   hasAllFiles: boolean;
 }
 
@@ -28,7 +30,10 @@ const checks = [
   noProtection,
 ];
 
-/** Checks that a standby with old data cannot take over. That needs a fencing policy with its handler, or quorum. */
+/**
+ * Checks that a standby with old data cannot take over. That needs a fencing policy with its handler, or
+ * quorum.
+ */
 export const staleDataProtection: Rule = (configuration) =>
   drbdOptionLists(configuration).flatMap((options, n) => {
     const policy = optionOf(options, 'fencing');
@@ -60,7 +65,9 @@ function suitableHandler({ manager }: Protection): string {
     : 'crm-fence-peer.sh, or crm-fence-peer.9.sh for DRBD 9';
 }
 
-/** Returns the arguments of `--set` that try options of DRBD. Only a twin with Pacemaker has their handlers. */
+/**
+ * Returns the arguments of `--set` that try options of DRBD. Only a twin with Pacemaker has their handlers.
+ */
 function twinSettings({ configuration }: Protection, ...options: string[]): string[] {
   return configuration.cib === undefined ? [] : options.map((each) => `drbd.${each}`);
 }
@@ -93,7 +100,10 @@ function policyWithoutHandler(protection: Protection): AuditFinding | undefined 
   });
 }
 
-/** dopd runs only under heartbeat. Without it, the handler reports the peer as unreachable, and DRBD carries on. */
+/**
+ * dopd runs only under heartbeat. Without it, the handler reports the peer as unreachable, and DRBD carries
+ * on.
+ */
 function handlerWithoutDopd(protection: Protection): AuditFinding | undefined {
   const { policy, handler } = protection;
   if (policy === undefined || handler?.value.includes('drbd-peer-outdater') !== true) return undefined;

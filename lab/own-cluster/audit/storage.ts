@@ -24,7 +24,8 @@ export const twoPrimaries: Rule = (configuration) =>
   drbdOptionLists(configuration).flatMap((options, n) => {
     const allowed = optionOf(options, 'allow-two-primaries');
     if (allowed === undefined || !isOn(allowed.value)) return [];
-    // If the files define no DRBD resource, `name` is undefined, and `options` is the section `common`, which applies to every device.
+    // If the files define no DRBD resource, `name` is undefined, and `options` is the section `common`, which
+    // applies to every device.
     const name = configuration.drbd?.resources[n]?.name;
     // A file system may be on the DRBD device directly, or through a volume group.
     const isOnThisDevice = (mount: Resource): boolean => {

@@ -34,7 +34,8 @@ export const noTakeover: Rule = (configuration, toolResults) => {
   );
   const notStartedIn = ({ start }: Simulation): Resource[] =>
     [...started].filter((one) => !start.some(({ resource }) => resource === one));
-  // True if `holder` starts these resources after all when another node fails. The finding is then just a warning.
+  // True if `holder` starts these resources after all when another node fails. The finding is then just a
+  // warning.
   const canRunAllAlone = (holder: Simulation): boolean =>
     notStartedIn(holder).every((one) =>
       simulations.some(({ afterFailure }) =>
@@ -65,7 +66,8 @@ export const noTakeover: Rule = (configuration, toolResults) => {
     for (const each of down) reported.add(each);
     const reversed = reversedColocation(configuration, worstSeverity);
     const cause = causeOf(configuration, down, failed);
-    // A conditional ban, such as a ping rule, is common in working clusters. Do not blame it if there is a better explanation.
+    // A conditional ban, such as a ping rule, is common in working clusters. Do not blame it if there is a
+    // better explanation.
     if (reversed.length > 0 && (cause === undefined || cause.isConditional === true)) return reversed;
     const isSerious =
       cause?.isIntended !== true &&
@@ -128,7 +130,8 @@ function causeOf(
       ),
     )
     .map((node) => attribute(node, 'uname'));
-  // Standby explains it only if no other node is left. A third node is often in standby on purpose, just to vote.
+  // Standby explains it only if no other node is left. A third node is often in standby on purpose, just to
+  // vote.
   if (
     onStandby[0] !== undefined &&
     clusterMembersOf(configuration).every(({ name }) => name === failed || onStandby.includes(name))

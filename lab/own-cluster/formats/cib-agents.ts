@@ -7,7 +7,10 @@ import type { Tools } from '../tools/sandbox.ts';
 export interface AgentAnswers {
   /** The parameters of each agent; null if the agent is not installed in the sandbox. */
   knownParams: Record<string, string[] | null>;
-  /** The agents' error messages. `since` is the version of resource-agents from which the parameters are valid, if any. */
+  /**
+   * The agents' error messages. `since` is the version of resource-agents from which the parameters are
+   * valid, if any.
+   */
   refusals: { id: string; message: string; since?: string }[];
   /** The resources whose agent did not answer in time. */
   unanswered: Resource[];
@@ -22,7 +25,10 @@ const Answer = z.object({
 /** These agents can validate their parameters without a real server. */
 const needsNoServer = /^ocf:(?:linbit:drbd|heartbeat:(?:IPaddr2|Filesystem|exportfs|portblock|iSCSI\w+))$/;
 
-/** exportfs requires `fsid` in Debian 12, but not in Debian 13. So it is validated twice: with a default fsid, then as given. */
+/**
+ * exportfs requires `fsid` in Debian 12, but not in Debian 13. So it is validated twice: with a default fsid,
+ * then as given.
+ */
 const fsidDefault = { agent: 'ocf:heartbeat:exportfs', values: { fsid: '1' }, since: '4.13' };
 
 export async function askAgents(
@@ -46,7 +52,8 @@ export async function askAgents(
       questions.some((each, n) => each.id === id && refusals[n] === false),
     ),
     refusals: resources.flatMap(({ id }) => {
-      // exportfs was validated again without the default fsid. If only that attempt failed, the resource needs a newer agent.
+      // exportfs was validated again without the default fsid. If only that attempt failed, the resource
+      // needs a newer agent.
       const [error, secondError] = refusals.filter((_, n) => questions[n]?.id === id);
       if (typeof error === 'string') return { id, message: error };
       return typeof secondError === 'string' ? { id, message: secondError, since: fsidDefault.since } : [];
@@ -77,7 +84,10 @@ function valuesOf({ type, params, parents }: Resource, nodeCount: number): Recor
   };
 }
 
-/** Replaces values that would fail only in the sandbox: the exported folders do not exist, and its agents are too old to know SCST. */
+/**
+ * Replaces values that would fail only in the sandbox: the exported folders do not exist, and its agents are
+ * too old to know SCST.
+ */
 function valueForSandbox(parameter: string, value: string): string {
   if (parameter === 'exportfs.directory') return value.replace(/\S+/g, '/tmp');
   return parameter.endsWith('.implementation') && value === 'scst' ? 'lio-t' : value;

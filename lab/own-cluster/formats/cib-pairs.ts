@@ -2,7 +2,10 @@ import type { Option, Place } from '../source.ts';
 import { attribute, childrenOf, type Element } from '../tools/element.ts';
 import type { CibPlaces } from './cib-places.ts';
 
-/** The properties that Pacemaker 3.0.2 renamed, with their older names. If both are set, the newer name takes precedence. */
+/**
+ * The properties that Pacemaker 3.0.2 renamed, with their older names. If both are set, the newer name takes
+ * precedence.
+ */
 export const oldNameByNewName: ReadonlyMap<string, string> = new Map([
   ['fencing-enabled', 'stonith-enabled'],
   ['fencing-action', 'stonith-action'],
@@ -18,7 +21,10 @@ export function propertyOf(properties: readonly Option[], newerName: string): Op
   return named(newerName) ?? named(oldNameByNewName.get(newerName));
 }
 
-/** Returns the attribute sets in Pacemaker's order of precedence. A set with a rule comes last, because it may not apply. */
+/**
+ * Returns the attribute sets in Pacemaker's order of precedence. A set with a rule comes last, because it may
+ * not apply.
+ */
 export function setsOf(parent: Element | undefined, tag: string): Element[] {
   const rankOf = (set: Element): number => {
     if (childrenOf(set, 'rule').length > 0) return -2e6;

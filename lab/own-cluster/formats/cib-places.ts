@@ -1,8 +1,14 @@
 import { wordPattern, type Line, type Place } from '../source.ts';
 
-/** Finds where the parts of a Pacemaker configuration are in the user's files. The tools that parse it keep no line numbers. */
+/**
+ * Finds where the parts of a Pacemaker configuration are in the user's files. The tools that parse it keep no
+ * line numbers.
+ */
 export interface CibPlaces {
-  /** Returns the line that defines an id. If there is none (pcs generates some ids), returns the first line with all `words`. */
+  /**
+   * Returns the line that defines an id. If there is none (pcs generates some ids), returns the first line
+   * with all `words`.
+   */
   ofId(id: string, ...words: string[]): Place;
   /** Returns the first line with this option, at or after `from`. */
   ofOption(name: string, value: string, from?: Place): Place;

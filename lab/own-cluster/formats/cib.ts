@@ -29,7 +29,10 @@ import { readPcsConfig } from './pcs-config.ts';
 export interface Cib extends AgentAnswers {
   /** The first file of this configuration. */
   source: Source;
-  /** True if parts were skipped or have placeholders. Something that seems to be missing may then exist on the real servers. */
+  /**
+   * True if parts were skipped or have placeholders. Something that seems to be missing may then exist on the
+   * real servers.
+   */
   isPartial: boolean;
   configuration: Element;
   nodes: { name: string; addresses: string[]; at: Place }[];
@@ -61,7 +64,10 @@ export interface Constraint {
   kind: 'colocation' | 'order';
   leader: string;
   follower: string;
-  /** True if the constraint has rsc-role. Also true if it has resource sets, which may name roles that lab does not read. */
+  /**
+   * True if the constraint has rsc-role. Also true if it has resource sets, which may name roles that lab
+   * does not read.
+   */
   hasRole?: boolean;
   at: Place;
 }
@@ -80,7 +86,8 @@ const Answer = z.union([
 const maxResources = 250;
 
 /**
- * Reads XML with cibadmin, text with crmsh, and scripts with pcs. All sources must be of the same kind, and are read as one text.
+ * Reads XML with cibadmin, text with crmsh, and scripts with pcs. All sources must be of the same kind, and
+ * are read as one text.
  * @param report collects the commands that were left out
  */
 export async function readCib(
@@ -251,12 +258,16 @@ function resourcesIn(
   });
 }
 
-/** Returns a constraint as pairs of leader and follower; none if it has a negative score, which keeps resources apart. */
+/**
+ * Returns a constraint as pairs of leader and follower; none if it has a negative score, which keeps
+ * resources apart.
+ */
 function constraintsOf(constraint: Element, tags: readonly Element[], places: CibPlaces): Constraint[] {
   if (attribute(constraint, 'score').startsWith('-')) return [];
   const kind = constraint.tag === 'rsc_order' ? 'order' : 'colocation';
   const sets = childrenOf(constraint, 'resource_set');
-  // List leaders first. Colocation sets are reversed, because each depends on the next. Within a set, leaders come first.
+  // List leaders first. Colocation sets are reversed, because each depends on the next. Within a set, leaders
+  // come first.
   const chain =
     sets.length === 0
       ? (kind === 'order' ? ['first', 'then'] : ['with-rsc', 'rsc']).map((name) => [

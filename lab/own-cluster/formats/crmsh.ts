@@ -86,7 +86,10 @@ function quoted(word: string): string {
   return value.includes('"') ? `${name}'${value}'` : `${name}"${value}"`;
 }
 
-/** Returns the statements of sources that `plainCrmsh` has converted. `words` has one element: the whole statement. */
+/**
+ * Returns the statements of sources that `plainCrmsh` has converted. `words` has one element: the whole
+ * statement.
+ */
 export function crmshCommands(sources: readonly Source[]): { words: string[]; at: Place }[] {
   // crmsh has words such as #uname, so # starts a comment only at the beginning of a line.
   const uncommented = (line: string): string => (/^\s*#(?!uname|kind|id\b)/.test(line) ? '' : line);
@@ -103,7 +106,10 @@ export function crmshCommands(sources: readonly Source[]): { words: string[]; at
 
 const operation = /(\sop\s+\w+)((?:\s+[\w-]+=(?:"[^"]*"|\S+))+)/g;
 
-/** Moves agent options, such as depth, to the end of an `op` clause. Unlike older versions, current crmsh requires this. */
+/**
+ * Moves agent options, such as depth, to the end of an `op` clause. Unlike older versions, current crmsh
+ * requires this.
+ */
 function withAgentOptionsLast(_: string, head: string, options: string): string {
   const isForAgent = (option: string): number => Number(/^(?:depth|OCF_\w+)=/.test(option));
   const all = options.match(/[\w-]+=(?:"[^"]*"|\S+)/g) ?? [];

@@ -9,7 +9,10 @@ interface Statement {
 
 const sections = ['disk', 'net', 'options', 'handlers', 'startup'];
 
-/** The sections to which DRBD 8.4 and 9 have moved the options of `syncer`. Options not listed here have moved to `disk`. */
+/**
+ * The sections to which DRBD 8.4 and 9 have moved the options of `syncer`. Options not listed here have moved
+ * to `disk`.
+ */
 const movedFromSyncer = {
   net: ['verify-alg', 'csums-alg', 'use-rle'],
   options: ['cpu-mask', 'on-no-data-accessible'],
@@ -20,20 +23,26 @@ const renamedInSyncer = new Map([
 ]);
 
 /**
- * Matches DRBD 9 options that make no difference with two replicas and a cluster manager. `quorum` matches only if it is off.
- * Options such as on-no-quorum always match, because they have no effect without `quorum`.
+ * Matches DRBD 9 options that make no difference with two replicas and a cluster manager. `quorum` matches
+ * only if it is off. Options such as on-no-quorum always match, because they have no effect without `quorum`.
  */
 const droppableFor84 =
   /^(?:node-id|auto-promote(?:-timeout)?|on-no-quorum|quorum-minimum-redundancy|peer-ack-\w+|twopc-[\w-]+|max-peers) |^(?:quorum off|transport tcp|tls no|bitmap yes)$/;
 
-/** Moves the options out of the section `syncer`. Debian's drbdadm refuses that section for DRBD 9; newer ones accept it. */
+/**
+ * Moves the options out of the section `syncer`. Debian's drbdadm refuses that section for DRBD 9; newer ones
+ * accept it.
+ */
 export function withoutSyncer(lines: readonly Line[]): Line[] {
   return toLines(
     rewrite(parse(lines), (inner) => mergeSections(inner.flatMap(splitSection('syncer', fromSyncer)))),
   );
 }
 
-/** Translates a DRBD 9 configuration to the syntax of 8.4. Features that 8.4 lacks are left in, so that drbdadm 8.4 refuses them. */
+/**
+ * Translates a DRBD 9 configuration to the syntax of 8.4. Features that 8.4 lacks are left in, so that
+ * drbdadm 8.4 refuses them.
+ */
 export function translateTo84(lines: readonly Line[]): Line[] {
   const translate = (inner: Statement[]): Statement[] =>
     mergeSections(withoutConnections(inner).flatMap(splitSection('net', fencingToDisk))).flatMap((each) => {
@@ -90,7 +99,10 @@ function rewrite(statements: Statement[], change: (inner: Statement[]) => Statem
   );
 }
 
-/** Returns a function that splits the section `name` into one section per option. `move` chooses the new section of each option. */
+/**
+ * Returns a function that splits the section `name` into one section per option. `move` chooses the new
+ * section of each option.
+ */
 const splitSection =
   (name: string, move: (option: Statement) => [section: string, option: Statement]) =>
   (statement: Statement): Statement[] =>
@@ -109,7 +121,10 @@ function fencingToDisk(option: Statement): [string, Statement] {
   return [option.words[0] === 'fencing' ? 'disk' : 'net', option];
 }
 
-/** Merges sections with the same name, because drbdadm allows each section only once. If an option is repeated, the last one wins. */
+/**
+ * Merges sections with the same name, because drbdadm allows each section only once. If an option is
+ * repeated, the last one wins.
+ */
 function mergeSections(statements: readonly Statement[]): Statement[] {
   const isSection = ({ words: [name = ''], inner }: Statement): boolean =>
     inner !== undefined && sections.includes(name);
@@ -121,7 +136,10 @@ function mergeSections(statements: readonly Statement[]): Statement[] {
   });
 }
 
-/** If a resource has exactly one connection, moves its addresses to the `on` sections, and its options to the resource. */
+/**
+ * If a resource has exactly one connection, moves its addresses to the `on` sections, and its options to the
+ * resource.
+ */
 function withoutConnections(statements: readonly Statement[]): Statement[] {
   const named = (among: readonly Statement[], pattern: RegExp): Statement[] =>
     among.filter(({ words: [name = ''] }) => pattern.test(name));

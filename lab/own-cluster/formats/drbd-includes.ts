@@ -67,13 +67,19 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
   return { lines, files, missing };
 }
 
-/** Returns a name that all servers' copies of a file share: its path on the server for a DRBD file, or else its base name. */
+/**
+ * Returns a name that all servers' copies of a file share: its path on the server for a DRBD file, or else
+ * its base name.
+ */
 export function sharedName(servers: readonly { drbd: DrbdFiles | undefined }[], file: string): string {
   const files = servers.flatMap(({ drbd }) => [...(drbd?.files ?? [])]);
   return files.find(([, source]) => source.file === file)?.[0] ?? basename(file);
 }
 
-/** Returns the files that match an include pattern. Falls back to the file name alone: users often flatten the folders. */
+/**
+ * Returns the files that match an include pattern. Falls back to the file name alone: users often flatten the
+ * folders.
+ */
 function matching(pattern: string, sources: readonly Source[], read: DrbdFiles['files']): Source[] {
   // A folder with a wildcard would match any folder, so its parent must match too.
   const tail = /[^/*?]*(?:\/[^/]*[*?][^/]*)*\/[^/]*$/.exec(pattern)?.[0] ?? pattern;

@@ -19,7 +19,10 @@ export interface Drbd extends DrbdFiles {
   versions: ('8.4' | '9')[];
   /** The first error message of version 8.4, if any, and the line that it is about. */
   refusedBy84?: Line;
-  /** Set if the files use a feature that only DRBD 9 has: the error that 8.4 reports even after translation to its syntax. */
+  /**
+   * Set if the files use a feature that only DRBD 9 has: the error that 8.4 reports even after translation to
+   * its syntax.
+   */
   needs9?: Line;
   common: Option[];
   resources: DrbdResource[];
@@ -46,7 +49,10 @@ export interface Volume {
 const Dump = z.object({ config: Element.optional(), error: z.string().default('') });
 const Answer = z.object({ '8.4': Dump, '9': Dump });
 
-/** The name of a dummy resource. It is added if the files have no resource, because drbdadm would otherwise read nothing. */
+/**
+ * The name of a dummy resource. It is added if the files have no resource, because drbdadm would otherwise
+ * read nothing.
+ */
 const dummyResource = 'lab-filler';
 /** drbdadm prints the current names of options, but the files may use these older ones. */
 const oldNameByNewName = new Map([
@@ -54,7 +60,10 @@ const oldNameByNewName = new Map([
   ['resync-rate', 'rate'],
 ]);
 
-/** Reads the configuration of DRBD with drbdadm. Its output has no line numbers, so each value is looked up in the text. */
+/**
+ * Reads the configuration of DRBD with drbdadm. Its output has no line numbers, so each value is looked up in
+ * the text.
+ */
 export async function readDrbd(sources: readonly Source[], tools: Tools): Promise<Drbd> {
   const joined = joinDrbdFiles(sources);
   const { lines } = joined;
@@ -66,7 +75,8 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   if (hasSyncer) answer['9'] = (await askDrbdadm(withoutSyncer(lines), tools))['9'];
   const config = answer['8.4'].config ?? answer['9'].config;
   if (config === undefined) {
-    // Report the error of the version that parsed further, because the files were probably written for that version.
+    // Report the error of the version that parsed further, because the files were probably written for that
+    // version.
     const indexOf = ({ at }: Line): number => lines.findIndex((each) => placeText(each.at) === placeText(at));
     const [older, newer] = [answer['8.4'].refusal, answer['9'].refusal];
     const { text, at } = indexOf(newer) > indexOf(older) ? newer : older;
@@ -121,7 +131,10 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   };
 }
 
-/** Returns the disk options of individual volumes or hosts, which drbdadm leaves out of its XML. `lines` begins with the resource. */
+/**
+ * Returns the disk options of individual volumes or hosts, which drbdadm leaves out of its XML. `lines`
+ * begins with the resource.
+ */
 function volumeOptions(lines: readonly Line[]): Option[] {
   const found: Option[] = [];
   const sections: string[] = [];
@@ -131,8 +144,8 @@ function volumeOptions(lines: readonly Line[]): Option[] {
       const [name = '', value = name.startsWith('no-') ? 'no' : 'yes'] = words;
       if (token === '{') sections.push(name);
       if (token === '}' && sections.pop() === 'resource') return found;
-      // lab merges the options of all volumes, and the last value wins. Skip `disk-flushes yes` and `md-flushes yes`, so that the audit
-      // still sees another volume that has flushes switched off.
+      // lab merges the options of all volumes, and the last value wins. Skip `disk-flushes yes` and
+      // `md-flushes yes`, so that the audit still sees another volume that has flushes switched off.
       const enablesFlushes = name.endsWith('-flushes') && value === 'yes';
       if (token === ';' && sections.length > 2 && sections.at(-1) === 'disk' && !enablesFlushes)
         found.push({ name: name.replace(/^no-/, ''), value, at });

@@ -36,7 +36,10 @@ export interface Keepalived {
   processes: Section[];
   /** The options of global_defs. */
   globals: Option[];
-  /** The scripts that keepalived calls, with their paths on the servers. `source` is undefined if a script is not among the files. */
+  /**
+   * The scripts that keepalived calls, with their paths on the servers. `source` is undefined if a script is
+   * not among the files.
+   */
   scripts: (Line & { source: Source | undefined })[];
   /** The commands of all checks and notify scripts. */
   commands: Line[];
@@ -46,7 +49,10 @@ export interface Keepalived {
   unchecked: (Line & { remedy: string })[];
 }
 
-/** A vrrp_instance. `resources` lists its addresses and whatever its scripts promote, mount or start. `node` is always empty. */
+/**
+ * A vrrp_instance. `resources` lists its addresses and whatever its scripts promote, mount or start. `node`
+ * is always empty.
+ */
 export interface Instance extends ResourceLine {
   name: string;
   /** The options of its sync group, followed by its own. */
@@ -68,7 +74,10 @@ type Text = Pick<Source, 'file' | 'text'>;
 
 export const include = /^\s*include[rmwba]?\s+"?([^"\s]+)/;
 
-/** Returns the lines of keepalived.conf with its includes expanded. An include that matches no file is left in place. */
+/**
+ * Returns the lines of keepalived.conf with its includes expanded. An include that matches no file is left in
+ * place.
+ */
 export function joinKeepalived(root: Text, among: readonly Text[], chain: readonly Text[] = [root]): Line[] {
   return linesOf(chain.at(-1) ?? root).flatMap((line) => {
     const [, pattern] = include.exec(line.text) ?? [];
@@ -144,12 +153,16 @@ export function unicastServers(keepalived: Keepalived | undefined): Option[] {
   return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
 }
 
-/** Finds the scripts that keepalived.conf calls. `commandsOf` maps each of its command lines to the commands that it runs. */
+/**
+ * Finds the scripts that keepalived.conf calls. `commandsOf` maps each of its command lines to the commands
+ * that it runs.
+ */
 function readScripts(blocks: readonly Block[], copied: readonly Source[]) {
   const scripts: Keepalived['scripts'] = [];
   const unchecked: Keepalived['unchecked'] = [];
   const sourceOf = (path: string) => copied.find(({ file }) => basename(file) === basename(path));
-  // Returns a command, followed by those of its helper scripts. A helper without a full path is assumed to be in `folder`.
+  // Returns a command, followed by those of its helper scripts. A helper without a full path is assumed to be
+  // in `folder`.
   const withHelpers = (line: Line, folder: string, seen: Set<Source>): Line[] => [
     line,
     ...(line.text.match(helperPath) ?? []).flatMap((written) => {
@@ -179,8 +192,8 @@ function readScripts(blocks: readonly Block[], copied: readonly Source[]) {
 }
 
 /**
- * Returns the checks that an instance tracks with a non-zero weight. `text` is the command, followed by the script that it calls.
- * `isMissing` is true if that script is not among the user's files.
+ * Returns the checks that an instance tracks with a non-zero weight. `text` is the command, followed by the
+ * script that it calls. `isMissing` is true if that script is not among the user's files.
  */
 export function weightedChecks(
   keepalived: Keepalived | undefined,
@@ -209,7 +222,9 @@ function resource(type: string, named: Readonly<Record<string, string | undefine
   return { id, agent: `script:${type}`, type, params, meta: [], operations: [], parents: [], at };
 }
 
-/** A script may try a plain promotion first, and then force it. The forced one is the risk, so that is kept. */
+/**
+ * A script may try a plain promotion first, and then force it. The forced one is the risk, so that is kept.
+ */
 function distinctResources(started: readonly Started[]): Resource[] {
   const all = started.map(({ type, params, at }) => resource(type, params, at));
   return [...groupBy(all, ({ id }) => id).values()].map(

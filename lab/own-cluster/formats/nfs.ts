@@ -27,10 +27,12 @@ export function readExports(source: Source): Export[] {
     if (directory === undefined) throw unreadable(at, 'an export must begin with its directory', hint);
     const defaults: string[] = [];
     const words = rest.split(/\s+/);
-    if (words.at(-1)?.startsWith('-') === true) words.push('*'); // Without a client after the options, exportfs exports to everyone.
+    // Without a client after the options, exportfs exports to everyone.
+    if (words.at(-1)?.startsWith('-') === true) words.push('*');
     return words.flatMap((word) => {
       if (word.startsWith('-')) {
-        defaults.push(...word.slice(1).split(',')); // They apply only to the clients that follow (exports(5)).
+        // They apply only to the clients that follow (exports(5)).
+        defaults.push(...word.slice(1).split(','));
         return [];
       }
       const [, clients, options] = /^([^()]*)(?:\(([^()]*)\))?$/.exec(word) ?? [];
@@ -42,8 +44,8 @@ export function readExports(source: Source): Export[] {
 }
 
 /**
- * Reads nfs.conf(5). Option names include their section, e.g. nfsd.grace-time. A value `$NAME` is looked up in the section `environment`;
- * if it is not defined there, the option is not set.
+ * Reads nfs.conf(5). Option names include their section, e.g. nfsd.grace-time. A value `$NAME` is looked up
+ * in the section `environment`; if it is not defined there, the option is not set.
  * @param included the files that `include` may name
  * @param skipped collects the includes whose file is missing
  */

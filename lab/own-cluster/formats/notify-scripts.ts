@@ -10,7 +10,10 @@ export interface Started {
 
 type Unchecked = (Line & { remedy: string })[];
 
-/** Returns what the commands of keepalived's scripts promote, mount or start. A command that may or may not run counts too. */
+/**
+ * Returns what the commands of keepalived's scripts promote, mount or start. A command that may or may not
+ * run counts too.
+ */
 export function startedBy(commands: Line[], fstab: Source | undefined, unchecked: Unchecked): Started[] {
   const { read } = scriptReader();
   const loops = new Map<string, string>();
@@ -67,7 +70,9 @@ function unitsStartedBy(command: string): string[] {
   return (operands.match(/(?<!\S)[a-z][\w@.-]*/gi) ?? []).map((unit) => unit.replace(/\.service$/, ''));
 }
 
-/** Returns what a command mounts. If it names only the device or the folder, the rest is looked up in fstab. */
+/**
+ * Returns what a command mounts. If it names only the device or the folder, the rest is looked up in fstab.
+ */
 function mountOf(command: string, fstab: Source | undefined): Record<string, string | undefined> | undefined {
   const [, words = ''] =
     /^(?!.*(?:\b(?:echo|logger|printf|remount)\b|[: ]\/\/|:\/)).*(?<![\w-])mount( .*)/.exec(command) ?? [];

@@ -114,7 +114,9 @@ function entriesOf(source: Source): Entry[] {
   return top;
 }
 
-/** Reads `name=value` pairs, and also `name: value`, which pcs 0.9 and 0.10 print for properties and defaults. */
+/**
+ * Reads `name=value` pairs, and also `name: value`, which pcs 0.9 and 0.10 print for properties and defaults.
+ */
 function pairsIn(lines: readonly Pick<Line, 'text'>[]): Record<string, string> {
   const pairs = lines.flatMap(({ text }) => [
     ...text.matchAll(/([\w.-]+)=(?:"([^"]*)"|(\S*))|^([a-z][\w-]+): (.+)$/g),

@@ -23,7 +23,10 @@ const optionNames =
   `id score kind symmetrical require-all sequential action role rsc-role with-rsc-role node-attribute
   resource-discovery boolean-op score-attribute influence`.split(/\s+/);
 
-/** Reads options. Depending on its release, pcs writes `(name:value)`, `(name: value)` or `name=value`, and 0 or 1 for a boolean. */
+/**
+ * Reads options. Depending on its release, pcs writes `(name:value)`, `(name: value)` or `name=value`, and 0
+ * or 1 for a boolean.
+ */
 function optionsIn(text: string): Record<string, string> {
   const pairs = [
     ...text.replace('non-symmetrical', 'symmetrical=0').matchAll(/([\w-]+)(?:(?<=\([\w-]+): ?|=)([^\s)]+)/g),
@@ -119,7 +122,8 @@ function ruleOf(entry: Entry, context: PcsParseContext): Element {
       warn('lab does not read this rule in the output of pcs', each);
       return [];
     }
-    // lab only knows the values of built-in attributes, such as #uname, and of ping attributes, which it simulates.
+    // lab only knows the values of built-in attributes, such as #uname, and of ping attributes, which it
+    // simulates.
     if (!/^#|(?<![a-z])ping/.test(attribute))
       warn(`The output of pcs does not show the values of the node attribute ${attribute}`, each);
     return make('expression', { attribute, operation, type, value });

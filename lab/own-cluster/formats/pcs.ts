@@ -7,7 +7,10 @@ import { groupBy } from '../../util/group-by.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
 import { readSetup, type PcsSetup } from './pcs-setup.ts';
 
-/** A shell script with pcs commands. lab never runs the script; it only extracts the arguments of those commands. */
+/**
+ * A shell script with pcs commands. lab never runs the script; it only extracts the arguments of those
+ * commands.
+ */
 export interface PcsScript {
   /** The commands that change the CIB, in the syntax of pcs 0.11. */
   commands: { words: string[]; at: Place }[];
@@ -16,7 +19,9 @@ export interface PcsScript {
   setup: PcsSetup | undefined;
   /** True if a command other than that setup may change the nodes, links or votes. */
   mayChangeCorosync: boolean;
-  /** The pcs commands and Corosync options that lab does not evaluate, although they may affect the cluster. */
+  /**
+   * The pcs commands and Corosync options that lab does not evaluate, although they may affect the cluster.
+   */
   skipped: Line[];
   /** For each file of `pcs -f`, the first change that the script does not push to the cluster. */
   unpushed: Map<string, Place>;
@@ -104,7 +109,8 @@ function inCurrentSyntax(words: string[]): string[] {
     if (word === '--master') return ['promotable', `${clone}-master`];
     return word === '--clone' ? 'clone' : word;
   });
-  // --force makes pcs accept unknown agents and options, so that the audit can report them, and the nodes of fencing levels.
+  // --force makes pcs accept unknown agents and options, so that the audit can report them, and the nodes of
+  // fencing levels.
   const isForced = ['create', 'update', 'set'].includes(verb) || (verb === 'level' && words[2] === 'add');
   return isForced ? [...renamed, '--force'] : renamed;
 }

@@ -32,7 +32,10 @@ export function filledIn(text: string, variables: Variables): string {
   return substitute(substitute(text));
 }
 
-/** Returns the tasks' commands as a script in which each command keeps its line number. A loop over a known list is unrolled. */
+/**
+ * Returns the tasks' commands as a script in which each command keeps its line number. A loop over a known
+ * list is unrolled.
+ */
 export function scriptOfTasks(text: string, variables: Variables): string {
   const lineCounter = new LineCounter();
   const lines = text.split('\n').map(() => '');

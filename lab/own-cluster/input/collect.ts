@@ -26,7 +26,10 @@ import { partsOf, type Part } from '../shell/written-files.ts';
 
 export interface Collected {
   sources: Source[];
-  /** Files that are not cluster configuration. `content` describes the file, e.g. 'a log'; it is empty if the type is unknown. */
+  /**
+   * Files that are not cluster configuration. `content` describes the file, e.g. 'a log'; it is empty if the
+   * type is unknown.
+   */
   others: { file: string; content: string }[];
   /** Parts of the configuration that affect the cluster, but that lab cannot check from these files. */
   unchecked: Line[];
@@ -62,7 +65,8 @@ export async function collect(path: string): Promise<Collected> {
   const linkTargets = new Set(
     [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
   );
-  // If corosync.conf, say, is a link to a file with a nonstandard name, read that file only once, as corosync.conf.
+  // If corosync.conf, say, is a link to a file with a nonstandard name, read that file only once, as
+  // corosync.conf.
   const isReadThroughLink = (file: string): boolean =>
     linkTargets.has(file) && kindByPath(file) === undefined;
   for (const file of texts.keys()) if (!isReadThroughLink(file)) addFile(file, folder, collected);
@@ -85,7 +89,10 @@ interface Folder extends Texts {
   referenced: ReadonlySet<string>;
 }
 
-/** Returns the names of the files that keepalived.conf calls or includes, and of the shell scripts that these call in turn. */
+/**
+ * Returns the names of the files that keepalived.conf calls or includes, and of the shell scripts that these
+ * call in turn.
+ */
 function referencedByKeepalived(texts: Texts['texts']): Set<string> {
   const files = [...texts].map(([file, text = '']) => ({ file, text }));
   const keepalivedConfs = files.filter(({ file, text }) => kindOf(file, text) === 'keepalived');
@@ -130,7 +137,10 @@ function addFile(file: string, folder: Folder, collected: Collected): void {
 
 const isText = (text: string | undefined): text is string => text !== undefined && !text.includes('\0');
 
-/** Says what is wrong with a file that is named like a part of the cluster's configuration; undefined for any other file. */
+/**
+ * Says what is wrong with a file that is named like a part of the cluster's configuration; undefined for any
+ * other file.
+ */
 function defectOf(file: string, text: string | undefined, link: string | undefined): string | undefined {
   const kind = kindByPath(file);
   if (kind === undefined || !clusterKinds.includes(kind)) return undefined;
@@ -222,14 +232,18 @@ async function readTexts(
     texts.set(file, content === undefined ? undefined : decoded(content));
     if (link !== undefined) links.set(file, link);
   }
-  // Treat a file that holds only a path as a link. `lab collect` stores links this way, as do Git and unzip without link support.
+  // Treat a file that holds only a path as a link. `lab collect` stores links this way, as do Git and unzip
+  // without link support.
   for (const [file, text = ''] of texts)
     if (nfsStatePath.test(file) ? text !== '' : /^\S*\/\S+$/.test(text) && texts.has(targetOf(file, text)))
       links.set(file, text.trim());
   return { texts, links };
 }
 
-/** Decodes a file. Falls back to Latin-1 for old files, and replaces the no-break spaces of text copied from a web page. */
+/**
+ * Decodes a file. Falls back to Latin-1 for old files, and replaces the no-break spaces of text copied from a
+ * web page.
+ */
 function decoded(bytes: Buffer): string {
   const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
   return (text.includes('\ufffd') ? bytes.toString('latin1') : text)

@@ -22,8 +22,8 @@ export function compareSecrets(servers: Map<string, OriginalFile[]>): ComparedSe
   );
   return [...groupBy(secrets, (each) => each.name)].map(([name, all]) => {
     const byServer = groupBy(all, ({ server }) => server);
-    // Each DRBD connection may have its own secret, and a server may list only its own connections. So report a mismatch only
-    // if no server's list contains every value.
+    // Each DRBD connection may have its own secret, and a server may list only its own connections. So report
+    // a mismatch only if no server's list contains every value.
     const hasAll = (own: Option[]) => all.every(({ value }) => own.some((each) => each.value === value));
     return {
       name,

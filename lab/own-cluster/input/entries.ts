@@ -21,7 +21,10 @@ const archiveName = /\.(?:tar(?:\.\w+)?|t[gbx]z2?)$/i;
 const unpackers = { '1f8b': 'gzip', '425a68': 'bzip2', fd377a58: 'xz', '28b52ffd': 'zstd' };
 const ignoredFolders = ['.git', '.lab', 'lab-results', 'node_modules'];
 
-/** Yields the files at `path`, which is a folder, an archive or a single file. Archives inside a folder are listed too. */
+/**
+ * Yields the files at `path`, which is a folder, an archive or a single file. Archives inside a folder are
+ * listed too.
+ */
 export async function* entriesOf(path: string): AsyncGenerator<Entry> {
   const found = await stat(path).catch(() => undefined);
   if (found === undefined) throw new UsageError(`there is no folder or file ${path}`, 'check the path');

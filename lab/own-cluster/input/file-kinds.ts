@@ -1,6 +1,9 @@
 import { basename } from 'node:path/posix';
 
-/** `verbatim` files, such as scripts, can be copied to the twin as they are. `versions` files list installed packages. `nfs-state` is the target of the link /var/lib/nfs. */
+/**
+ * `verbatim` files, such as scripts, can be copied to the twin as they are. `versions` files list installed
+ * packages. `nfs-state` is the target of the link /var/lib/nfs.
+ */
 export type Kind = (typeof kindsByPath)[number][1] | 'pcs' | 'pcs-config' | 'verbatim' | 'nfs-state';
 
 /** The kinds of files that hold Pacemaker's configuration, the most reliable first. */
@@ -28,7 +31,10 @@ const kindsByPath = [
   [/\/(?:sysinfo\.txt|installed-rpms|installed-debs|packages\.txt|proc\/drbd|os-release)$/, 'versions'],
 ] as const;
 
-/** Matches the files that are copied to the twin: the user's own agents, handlers and units, and the configuration of tgt. */
+/**
+ * Matches the files that are copied to the twin: the user's own agents, handlers and units, and the
+ * configuration of tgt.
+ */
 const verbatimPath =
   /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt|keepalived))\/|\/etc\/systemd\/system\/(?:[^/]+\.service|nfs-server\.service\.d\/[^/]+\.conf)$/;
 
@@ -51,14 +57,23 @@ const kindsByContent: readonly (readonly [RegExp, Kind])[] = [
   [/^(?:[\w.-]+|\{\{.*?\}\})[ \t].*\b(?:drbddisk|IPaddr2?|Filesystem)::/m, 'haresources'],
 ];
 
-/** Matches files that are never used as configuration: keys, notes, logs, backups, hidden files, and heartbeat's own scripts. */
+/**
+ * Matches files that are never used as configuration: keys, notes, logs, backups, hidden files, and
+ * heartbeat's own scripts.
+ */
 const neverConfiguration =
   /\/(?:authkeys?|debian\.cnf|readme[^/]*|shellfuncs|harc|messages|syslog|ha-log|ha-debug)$|\/rc\.d\/|\.(?:md|html|log|key|pem|deb|ts|raw|sig|bak|old|orig|example|dpkg-\w+|rpm\w*)$|~$|\/\.[^/]*$/;
 
-/** Matches a path that identifies a sosreport or crm report. Such a report has thousands of files, so only known file names are used. */
+/**
+ * Matches a path that identifies a sosreport or crm report. Such a report has thousands of files, so only
+ * known file names are used.
+ */
 export const reportPath = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
 
-/** Returns the path that the patterns are matched against. A template such as ha.cf.j2 counts as the file that it generates. */
+/**
+ * Returns the path that the patterns are matched against. A template such as ha.cf.j2 counts as the file that
+ * it generates.
+ */
 const pathToMatch = (file: string): string =>
   `/${file.toLowerCase().replace(/\.(?:j2|erb|tm?pl|template)$/, '')}`;
 

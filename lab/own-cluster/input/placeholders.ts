@@ -11,7 +11,10 @@ const beforeNumber =
 const beforeAddress = /\b(?:\w*addr(?:ess)?|ip|ipv4|ucast \S+|ping|IPaddr2?)\W+$/;
 const maxReplacementsPerLine = 50;
 
-/** Returns true if a name contains a made-up value (see `madeUpValue`), i.e. the user's file had a placeholder there. */
+/**
+ * Returns true if a name contains a made-up value (see `madeUpValue`), i.e. the user's file had a placeholder
+ * there.
+ */
 export function hasPlaceholder(name: string): boolean {
   return /unknown-\d|^198\.18\.255\./.test(name);
 }
@@ -21,8 +24,10 @@ export function maskPlaceholders(text: string): string {
 }
 
 /**
- * Returns a valid value to replace a placeholder, so that the rest of the file can be parsed. Equal placeholders get equal values.
- * @param before the text to the left of the placeholder, which shows whether a port, a number, an address or a name is expected
+ * Returns a valid value to replace a placeholder, so that the rest of the file can be parsed. Equal
+ * placeholders get equal values.
+ * @param before the text to the left of the placeholder, which shows whether a port, a number, an address or
+ *   a name is expected
  */
 export function madeUpValue(placeholder: string, before: string): string {
   const letters = Array.from(placeholder.replace(/\s/g, ''));
@@ -37,15 +42,18 @@ export function madeUpValue(placeholder: string, before: string): string {
   return /\b(?:disk|directory)\W+$/.test(before) ? `/dev/unknown-${n}` : `unknown-${n}`;
 }
 
-/** Replaces the placeholders that a template or a guide left for its user to fill in, and lists the first one of each line. */
+/**
+ * Replaces the placeholders that a template or a guide left for its user to fill in, and lists the first one
+ * of each line.
+ */
 export function withoutPlaceholders(source: Source): { source: Source; placeholders: Line[] } {
   const { kind } = source;
   const placeholders: Line[] = [];
   if (![...clusterKinds, 'exports'].includes(kind) || kind === 'pcs-config') return { source, placeholders };
   const find = (text: string): string | undefined => {
     const code = uncommented(text);
-    // `$name` is not a placeholder in a quoted command (text with a space), nor in pcs scripts and keepalived.conf.
-    // What a script passes to crmsh is already expanded, so there it is one even in quotes.
+    // `$name` is not a placeholder in a quoted command (text with a space), nor in pcs scripts and
+    // keepalived.conf. What a script passes to crmsh is already expanded, so there it is one even in quotes.
     const isCommand = (quoted: string): boolean => quoted.includes(' ') && source.lines === undefined;
     const plain =
       kind === 'cib' ? '' : code.replace(/"[^"]*"/g, (quoted) => (isCommand(quoted) ? '' : quoted));
@@ -54,9 +62,11 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
       (kind === 'pcs' || kind === 'keepalived' ? null : variable.exec(plain)))?.[0];
   };
   const filledIn = ({ text: written, at }: Line): string => {
-    // In a pcs script, skip all lines except pcs commands, variable assignments and indented (continuation) lines.
+    // In a pcs script, skip all lines except pcs commands, variable assignments and indented (continuation)
+    // lines.
     if (kind === 'pcs' && !/\bpcs\b|^\s*\w+=|^\s/.test(written)) return written;
-    // Skip XML tags, which look like placeholders. crmsh prints XML for anything that its own syntax cannot express.
+    // Skip XML tags, which look like placeholders. crmsh prints XML for anything that its own syntax cannot
+    // express.
     if (kind === 'crmsh' && /^\s*(?:xml\s+)?<\/?[a-z][\w-]*(?:>|\s+[\w-]+=")/.test(written)) return written;
     let text = written;
     for (let n = 0; n < maxReplacementsPerLine; n++) {

@@ -24,7 +24,10 @@ export interface Access {
 /** Long enough for the user to type an ssh password. */
 const timeoutMs = 120_000;
 
-/** Returns the name of a server's folder. @throws UsageError unless the destination has the form host or user@host */
+/**
+ * Returns the name of a server's folder.
+ * @throws UsageError unless the destination has the form host or user@host
+ */
 export function folderOfServer(destination: string): string {
   const [, host] = /^(?:\w[\w.@-]*@)?(\w[\w.:-]*)$/.exec(destination) ?? [];
   if (host === undefined)
@@ -36,8 +39,10 @@ export function folderOfServer(destination: string): string {
 }
 
 /**
- * Reads the files of a cluster from one of its servers, with the user's own ssh. Nothing on the server is changed.
- * @throws HostError if ssh fails or permission to read a file is denied; InfrastructureError if the answer is incomplete
+ * Reads the files of a cluster from one of its servers, with the user's own ssh. Nothing on the server is
+ * changed.
+ * @throws HostError if ssh fails or permission to read a file is denied; InfrastructureError if the answer is
+ *   incomplete
  */
 export async function readServer(destination: string, { sudo, env, signal }: Access): Promise<ServerFile[]> {
   const input = guestProgram(new URL('read-server.sh', import.meta.url));

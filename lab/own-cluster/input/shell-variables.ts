@@ -1,7 +1,11 @@
-/** The variables that a script has set so far. Unknown variables stay in the text, and count as placeholders. */
+/**
+ * The variables that a script has set so far. Unknown variables stay in the text, and count as placeholders.
+ */
 type Variables = ReadonlyMap<string, string>;
 
-/** Expands the variables in a here-document, where only a backslash prevents expansion. The backslashes stay. */
+/**
+ * Expands the variables in a here-document, where only a backslash prevents expansion. The backslashes stay.
+ */
 export function expandInText(text: string, variables: Variables): string {
   return text.replace(
     /\\.|\$\{(\w+)\}|\$(\w+)/g,
@@ -25,9 +29,10 @@ const declaration = /^(?:export|local|readonly|declare)(?: -\w+)* +/;
 const assignment = /(\w+)=((?:"[^"]*"|'[^']*'|[^\s"'])*)\s*/gy;
 
 /**
- * Follows the variables of a script without running it. `read` takes the next line, and returns its commands, expanded and without
- * plain assignments. A value that is set in a branch, a loop or a function is known only until that block ends.
- * A variable that a function sets stays unknown outside of functions, because any later call can change it.
+ * Follows the variables of a script without running it. `read` takes the next line, and returns its commands,
+ * expanded and without plain assignments. A value that is set in a branch, a loop or a function is known only
+ * until that block ends. A variable that a function sets stays unknown outside of functions, because any
+ * later call can change it.
  */
 export function scriptReader(): { variables: Variables; read: (line: string) => string[] } {
   const variables = new Map<string, string>();

@@ -6,7 +6,8 @@ import { readScript } from './read-script.ts';
 const otherInterpreter = /^#!(?!.*\b(?:ba|da)?sh\b)/;
 
 /**
- * Returns the statements of a script without those that never run, such as the body of a function that nothing calls.
+ * Returns the statements of a script without those that never run, such as the body of a function that
+ * nothing calls.
  * @param all the user's scripts, any of which may call a function of this one
  */
 export function reachableStatementsOf(script: Source, all: readonly Source[]): Line[] {

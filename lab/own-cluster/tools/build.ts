@@ -19,7 +19,10 @@ const options = [
   // Import the modules now to cache their bytecode, which Python cannot do later in the read-only sandbox.
   '--extract-hook=chroot "$1" env -i HOME=/tmp USER=root PATH=/usr/bin /usr/bin/python3 -c "import crmsh.main, crmsh.ui_root, pcs.app, concurrent.futures.thread"',
 ];
-/** The arguments of tar that select the files to keep. etc/apt is excluded because it contains this host's credentials. */
+/**
+ * The arguments of tar that select the files to keep. etc/apt is excluded because it contains this host's
+ * credentials.
+ */
 const tarSelection =
   '--exclude=etc/apt --exclude=usr/share/doc --exclude=usr/share/man --exclude=usr/share/locale bin sbin lib lib64 usr etc';
 
@@ -50,7 +53,8 @@ export async function ensureTools(
           inner,
           signal,
         );
-        // crmsh makes hacluster the owner of its log. An unprivileged sandbox has only one user id, so hacluster gets id 0 too.
+        // crmsh makes hacluster the owner of its log. An unprivileged sandbox has only one user id, so
+        // hacluster gets id 0 too.
         await writeFile(join(out, 'etc/passwd'), 'root:x:0:0::/tmp:/bin/sh\nhacluster:x:0:0::/tmp:/bin/sh\n');
         await writeFile(join(out, 'etc/group'), 'root:x:0:\nhaclient:x:0:\n');
         await writeFile(join(out, 'usr/bin/awk'), '#!/bin/sh\nexec mawk "$@"\n', { mode: 0o755 });

@@ -40,7 +40,10 @@ export async function sandboxRefusal(host: {
   return await refusalOf([...unshareAs(host.root), ...namespaces], host);
 }
 
-/** Returns the arguments with which unshare runs a command in the sandbox, whose root is the folder of the unpacked tools. */
+/**
+ * Returns the arguments with which unshare runs a command in the sandbox, whose root is the folder of the
+ * unpacked tools.
+ */
 export function inNamespaces(root: string, command: string[]): string[] {
   return [...namespaces, 'sh', '-c', programText('sandbox.sh'), 'sandbox', root, ...command];
 }

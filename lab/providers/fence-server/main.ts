@@ -1,4 +1,5 @@
-// The fencing process of a Vagrant cluster. It outlives the `lab` command, and gets the folder of the cluster as its argument.
+// The fencing process of a Vagrant cluster. It outlives the `lab` command, and gets the folder of the cluster
+// as its argument.
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { openTerminal } from '../../machines/ssh.ts';
 import { holdLock } from '../../util/files/file-lock.ts';

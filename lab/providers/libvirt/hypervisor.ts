@@ -86,7 +86,8 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
     resume,
     link: async (machine, nic, wanted) => {
       const { mac } = await nicOf(machine, nic);
-      // Set the link twice: --config takes effect only at the next start, and a live change lasts only until then.
+      // Set the link twice: --config takes effect only at the next start, and a live change lasts only until
+      // then.
       await virsh(['domif-setlink', machine.id, mac, wanted, '--config']);
       if ((await stateOf(machine.id)) !== 'off') await virsh(['domif-setlink', machine.id, mac, wanted]);
       const { link } = await nicOf(machine, nic);
@@ -147,7 +148,8 @@ const uri = (): string => process.env['LIBVIRT_DEFAULT_URI'] ?? 'qemu:///system'
 
 /**
  * Runs one virsh command and returns its output.
- * @throws HostError when virsh is not installed or its daemon does not answer; InfrastructureError with virsh's reason when it fails
+ * @throws HostError when virsh is not installed or its daemon does not answer; InfrastructureError with
+ *   virsh's reason when it fails
  */
 export async function installedVirsh(args: readonly string[], timeoutMs = 60_000): Promise<string> {
   const end = await runProgram('virsh', ['-q', '-c', uri(), ...args], { timeoutMs, env: { LC_ALL: 'C' } });

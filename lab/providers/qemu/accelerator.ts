@@ -26,13 +26,16 @@ const CachedResult = Accelerator.pick({ name: true, threads: true }).extend({
 });
 
 const bootLimitMs = 15_000;
-/** Emulation always works, but is slow on a busy host. The limit is generous, so that a timeout is not mistaken for a failure. */
+/**
+ * Emulation always works, but is slow on a busy host. The limit is generous, so that a timeout is not
+ * mistaken for a failure.
+ */
 const emulatedBootLimitMs = 60_000;
 
 /**
- * Finds out which accelerator can boot this kernel here. A kernel may fail under KVM even though /dev/kvm opens. So the kernel is booted
- * without a root file system, under KVM and emulated at the same time; a panic about the missing root counts as success. The result is
- * cached per host, kernel and QEMU version.
+ * Finds out which accelerator can boot this kernel here. A kernel may fail under KVM even though /dev/kvm
+ * opens. So the kernel is booted without a root file system, under KVM and emulated at the same time; a panic
+ * about the missing root counts as success. The result is cached per host, kernel and QEMU version.
  * @param again true ignores the cached result
  * @throws InterruptedError
  */
@@ -76,8 +79,8 @@ function cacheFile(): string {
 }
 
 /**
- * Returns true if a boot test gave the best result possible on this host, and so need not be repeated. A worse result may be
- * temporary: the host was busy, or VirtualBox was using the CPU's virtualisation.
+ * Returns true if a boot test gave the best result possible on this host, and so need not be repeated. A
+ * worse result may be temporary: the host was busy, or VirtualBox was using the CPU's virtualisation.
  */
 export function isFinal({ name, threads }: Accelerator, kvmShouldWork: boolean): boolean {
   return name === 'kvm' || (threads === 'multi' && !kvmShouldWork);
@@ -89,7 +92,10 @@ async function cachedResult(): Promise<z.infer<typeof CachedResult> | undefined>
   return isFinal(cached, (await mayUseKvm()) && hasVirtualisation()) ? cached : undefined;
 }
 
-/** Picks the fastest accelerator that passes its boot test. @param kvm undefined if KVM is not tried, for the reason `whyNotTried` */
+/**
+ * Picks the fastest accelerator that passes its boot test.
+ * @param kvm undefined if KVM is not tried, for the reason `whyNotTried`
+ */
 export async function compareBoots(
   kvm: Boot | undefined,
   emulated: Boot,
@@ -97,7 +103,8 @@ export async function compareBoots(
 ): Promise<DetectedAccelerator> {
   let whyNotKvm = whyNotTried;
   if (kvm !== undefined) {
-    // Give up on KVM if its kernel has printed nothing by the time the much slower emulated kernel has booted.
+    // Give up on KVM if its kernel has printed nothing by the time the much slower emulated kernel has
+    // booted.
     void emulated.end.then(({ boots }) => {
       if (boots && kvm.output() === '') kvm.kill();
     });

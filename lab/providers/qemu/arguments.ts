@@ -15,7 +15,10 @@ export const Accelerator = z.strictObject({
   name: z.enum(['kvm', 'tcg']),
   /** Only for tcg: one host thread for each virtual processor, or one for all. */
   threads: z.enum(['multi', 'single']),
-  /** Set only in virtual time: the QEMU plugin API version for the "gate", the plugin that controls the guest's clock. */
+  /**
+   * Set only in virtual time: the QEMU plugin API version for the "gate", the plugin that controls the
+   * guest's clock.
+   */
   gateVersion: z.number().optional(),
   ...VirtualHardware.shape,
 });
@@ -49,7 +52,10 @@ export function hardwareOf(node: Node, { serialLines = [] }: Pick<Topology, 'ser
   };
 }
 
-/** MAC address of eth0 in every machine. It can be the same, because each machine has its own user-mode network. */
+/**
+ * MAC address of eth0 in every machine. It can be the same, because each machine has its own user-mode
+ * network.
+ */
 const managementMac = '52:54:00:00:00:01';
 
 export interface MachineSpec {
@@ -64,7 +70,10 @@ export interface MachineSpec {
   serialSocket?: string;
   /** Socket of the fabric through which lab runs commands in the guest. */
   commandSocket: string;
-  /** Socket of the fabric for the fencing requests of a server. On other machines, the channel is not connected. */
+  /**
+   * Socket of the fabric for the fencing requests of a server. On other machines, the channel is not
+   * connected.
+   */
   fenceSocket?: string;
   /** Only in virtual time: the socket of the fabric that schedules the machine. */
   gateSocket?: string;
@@ -95,12 +104,14 @@ export const kernelArguments = [
 ];
 
 export const cpuModels = {
-  // AMX is disabled, because User-Mode Linux from before October 2024 has no room for the AMX registers and crashes.
+  // AMX is disabled, because User-Mode Linux from before October 2024 has no room for the AMX registers and
+  // crashes.
   kvm: 'host,-amx-tile,-amx-int8,-amx-bf16',
   // Not `max`: its newer instructions are slower to emulate than the fallback code in programs.
   tcg: 'qemu64',
-  // -cx16: in QEMU 7.2, cmpxchg16b leaves garbage in the flags. In virtual time, an interrupt can arrive at that moment and crash the
-  // kernel. +rdrand: without rdrand, which `-seed` makes repeatable, a booting kernel spins until it has gathered entropy.
+  // -cx16: in QEMU 7.2, cmpxchg16b leaves garbage in the flags. In virtual time, an interrupt can arrive at
+  // that moment and crash the kernel. +rdrand: without rdrand, which `-seed` makes repeatable, a booting
+  // kernel spins until it has gathered entropy.
   virtual: 'qemu64,-cx16,+rdrand',
 } as const;
 
@@ -111,19 +122,20 @@ const unusedModules = [
 ];
 
 /**
- * Under emulation only. QEMU keeps translated code by virtual address: with address space randomisation every exec of a
- * program is translated again, which makes shell scripts about four times slower (fork and exec of /bin/true: 45 ms against
- * 11 ms, measured with QEMU 7.2).
+ * Under emulation only. QEMU keeps translated code by virtual address: with address space randomisation every
+ * exec of a program is translated again, which makes shell scripts about four times slower (fork and exec of
+ * /bin/true: 45 ms against 11 ms, measured with QEMU 7.2).
  */
 const emulatedKernelArguments = ['norandmaps', 'transparent_hugepage=never'];
 
 const virtualKernelArguments = [
   // Without these two, the kernel treats a clock that is derived from the instruction count as unreliable.
   ...['tsc=reliable', 'nowatchdog'],
-  // The remaining arguments shorten the boot. These two skip the busy waits that calibrate and test timers; the TSC runs at 1 GHz.
+  // The remaining arguments shorten the boot. These two skip the busy waits that calibrate and test timers;
+  // the TSC runs at 1 GHz.
   ...['tsc_early_khz=1000000', 'no_timer_check'],
-  // Use the HPET, which reports its frequency. The APIC timer is calibrated in a loop of `pause` instructions, each of which makes QEMU
-  // exit the guest.
+  // Use the HPET, which reports its frequency. The APIC timer is calibrated in a loop of `pause`
+  // instructions, each of which makes QEMU exit the guest.
   'noapictimer',
   'initcall_blacklist=hpet_late_init,hpet_init,init_acpi_pm_clocksource',
   // Do not route device interrupts with QEMU's ACPI tables; that takes 80 million instructions.
@@ -135,13 +147,17 @@ const virtualKernelArguments = [
   ...['psi=0', 'cgroup.memory=nokmem,nosocket', 'randomize_kstack_offset=off', 'hardened_usercopy=off'],
 ];
 
-/** The command line of one machine. Pure; every path is its own argument and commas in it are doubled (QEMU's escaping). */
+/**
+ * The command line of one machine. Pure; every path is its own argument and commas in it are doubled (QEMU's
+ * escaping).
+ */
 export function qemuArguments(spec: MachineSpec): string[] {
   const { hardware, accelerator, files, nicMacs } = spec;
   const isVirtual = accelerator.gateVersion !== undefined;
   const accel =
     accelerator.name === 'kvm' ? 'kvm' : `tcg,thread=${isVirtual ? 'single' : accelerator.threads}`;
-  // With ioeventfd, another thread would handle the guest's device requests, at a time that depends on the host's scheduler.
+  // With ioeventfd, another thread would handle the guest's device requests, at a time that depends on the
+  // host's scheduler.
   const virtioOptions = isVirtual ? ',ioeventfd=off' : '';
   const nicOptions = isVirtual ? ',ioeventfd=off,tx=bh' : '';
   const append = [
@@ -203,7 +219,10 @@ export function qemuArguments(spec: MachineSpec): string[] {
   return args;
 }
 
-/** Returns the fabric's settings for a machine in virtual time: the sockets of its clock plugin, NICs and serial ports. */
+/**
+ * Returns the fabric's settings for a machine in virtual time: the sockets of its clock plugin, NICs and
+ * serial ports.
+ */
 export function gateOf(spec: MachineSpec, node: string): { node: string; socket: string; lines: string[] } {
   return {
     node,
@@ -222,10 +241,16 @@ function portsOf(spec: MachineSpec): { argument: string; socket: string }[] {
   ];
 }
 
-/** The date of the first boot in virtual time. It is in the future, because systemd resets a clock that predates its build. */
+/**
+ * The date of the first boot in virtual time. It is in the future, because systemd resets a clock that
+ * predates its build.
+ */
 export const guestBootDate = '2035-01-01T00:00:00';
 
-/** Returns the arguments for a clock that counts instructions, and for a single permanent thread that handles all disk requests. */
+/**
+ * Returns the arguments for a clock that counts instructions, and for a single permanent thread that handles
+ * all disk requests.
+ */
 export function clockArguments(mips: number): string[] {
   return [
     ...['-icount', `shift=${Math.log2(1000 / mips)},sleep=off,align=off`],
@@ -243,14 +268,17 @@ function virtualTimeArgs(spec: MachineSpec): string[] {
     ...[...clockArguments(mips), '-seed', String(seed)],
     // Run the RTC on virtual time. The host's clock would make runs unrepeatable.
     ...['-rtc', `base=${spec.date ?? guestBootDate},clock=vm`],
-    // Announce the MAC addresses only once after a restore, because repeats are timed by the host's clock. Zero rounds would
-    // crash QEMU 7.2.
+    // Announce the MAC addresses only once after a restore, because repeats are timed by the host's clock.
+    // Zero rounds would crash QEMU 7.2.
     ...['-global', 'migration.announce-rounds=1'],
     ...['-plugin', [`file=${gatePlugin}`, ...pluginOptions, ...ports].join(',')],
   ];
 }
 
-/** QEMU connects as a client and never reconnects, because the fabric starts before the machine and outlives it. */
+/**
+ * QEMU connects as a client and never reconnects, because the fabric starts before the machine and outlives
+ * it.
+ */
 function fabricChardev(id: string, socket: string | undefined): string {
   return socket === undefined ? `null,id=${id}` : `socket,id=${id},path=${escapeCommas(socket)},server=off`;
 }

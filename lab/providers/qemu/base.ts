@@ -20,7 +20,9 @@ import { untilTakesCommands } from '../../machines/wake.ts';
 import { lastConsoleLines } from '../../machines/console-file.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 
-/** The files of a base machine, which was booted once and then saved. Every node is a clone of such a machine. */
+/**
+ * The files of a base machine, which was booted once and then saved. Every node is a clone of such a machine.
+ */
 export interface Base {
   disk: string;
   memory: string;
@@ -34,8 +36,9 @@ export async function ensureBase(
   signal: AbortSignal,
 ): Promise<Base> {
   const { build: qemuId } = await qemuVersion();
-  // The id of a base machine is a hash of all that its saved state depends on. In virtual time, that includes the date of its boot.
-  // `flushMs` is always hashed as 0, so that clusters with different disk speeds share one base machine.
+  // The id of a base machine is a hash of all that its saved state depends on. In virtual time, that includes
+  // the date of its boot. `flushMs` is always hashed as 0, so that clusters with different disk speeds share
+  // one base machine.
   const time = timeKindOf(accelerator) === 'real' ? {} : { firstDate: guestBootDate, flushMs: 0 };
   // With KVM, the saved state depends on the host's CPU.
   const host = accelerator.name === 'kvm' ? [processorId()] : [];
@@ -112,7 +115,8 @@ async function bootAndFreeze(
 
 /** Starts a fabric for the base machine alone, and joins its virtual clock, if it has one. */
 async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<FabricConnection> {
-  const sockets = fabricSockets('', 'base').commands; // Without a folder, because the fabric takes bare file names.
+  // Without a folder, because the fabric takes bare file names.
+  const sockets = fabricSockets('', 'base').commands;
   await startFabric({
     directory: runtime,
     networks: ['unused'], // A fabric needs at least one network, but the base machine is on none.
@@ -127,7 +131,10 @@ async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<Fabr
   return fabric;
 }
 
-/** Waits until the boot is complete, and loads the programs that provisioning uses into the page cache, which the clones inherit. */
+/**
+ * Waits until the boot is complete, and loads the programs that provisioning uses into the page cache, which
+ * the clones inherit.
+ */
 async function finishBoot(runtime: string, spec: MachineSpec, signal: AbortSignal): Promise<void> {
   const machine = commandMachine('base', fabricSockets(runtime, 'base').commands.clients);
   try {

@@ -13,7 +13,8 @@ import { testClockPlugin, type WorkingPlugin } from './virtual-time/prove.ts';
 import { qemuVersion } from '../../machines/host/qemu-versions.ts';
 
 /**
- * Chooses how new machines run. By default, they use KVM in real time; without KVM, they are emulated, in virtual time if possible.
+ * Chooses how new machines run. By default, they use KVM in real time; without KVM, they are emulated, in
+ * virtual time if possible.
  * @param time real or virtual, if the user chose one
  * @throws HostError if virtual time, a delay of flushes or KVM was asked for and is not possible
  */
@@ -63,8 +64,8 @@ async function prepareClockPlugin(
 }
 
 /**
- * Predicts whether new machines will run in real or virtual time by default, without booting a kernel. Returns undefined if QEMU or a
- * needed compiler is not installed yet, or if KVM has not been tested yet.
+ * Predicts whether new machines will run in real or virtual time by default, without booting a kernel.
+ * Returns undefined if QEMU or a needed compiler is not installed yet, or if KVM has not been tested yet.
  */
 export async function expectedTime(): Promise<LabTime | undefined> {
   const qemu = await qemuVersion().catch(() => undefined);

@@ -1,7 +1,10 @@
 import { open, readdir, realpath } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 
-/** Returns all backing files of a lab's disks: the disks of its snapshots, of base machines and of system images. */
+/**
+ * Returns all backing files of a lab's disks: the disks of its snapshots, of base machines and of system
+ * images.
+ */
 export async function backingFiles(labFolder: string): Promise<Set<string>> {
   const found = new Set<string>();
   const disks = (await readdir(labFolder, { withFileTypes: true, recursive: true }).catch(() => []))
@@ -16,7 +19,10 @@ export async function backingFiles(labFolder: string): Promise<Set<string>> {
   return found;
 }
 
-/** Returns the backing file of an overlay, from its qcow2 header (docs/interop/qcow2.rst in QEMU); undefined if there is none. */
+/**
+ * Returns the backing file of an overlay, from its qcow2 header (docs/interop/qcow2.rst in QEMU); undefined
+ * if there is none.
+ */
 async function backingFile(disk: string): Promise<string | undefined> {
   await using file = await open(disk).catch(() => undefined);
   if (file === undefined) return undefined;

@@ -2,7 +2,10 @@ import { readOrEmpty } from '../../util/files/files.ts';
 import { lastLines } from '../../util/programs/run-program.ts';
 import type { MachineSockets } from './paths.ts';
 
-/** Returns the file for QEMU's error output. Without one, QEMU discards that output once it runs in the background. */
+/**
+ * Returns the file for QEMU's error output. Without one, QEMU discards that output once it runs in the
+ * background.
+ */
 export function errorLogOf({ qmp }: Pick<MachineSockets, 'qmp'>): string {
   return qmp.replace(/\.qmp$/, '.log');
 }
@@ -13,7 +16,10 @@ export function errorLogArguments(files: Pick<MachineSockets, 'qmp'>): string[] 
   return file.includes('%') ? [] : ['-D', file];
 }
 
-/** Returns the last errors of a machine's QEMU. Warnings are left out, because QEMU prints them in a good start too. */
+/**
+ * Returns the last errors of a machine's QEMU. Warnings are left out, because QEMU prints them in a good
+ * start too.
+ */
 function lastErrors(files: Pick<MachineSockets, 'qmp'>): string {
   const lines = readOrEmpty(errorLogOf(files)).split('\n');
   return lastLines(lines.filter((line) => !line.includes(': warning: ')).join('\n'), 10);

@@ -24,7 +24,10 @@ export async function giveIdentity(
   }
 }
 
-/** Returns a script that gives a clone its own host name, machine-id, MAC and IP addresses, SSH keys and random seed. */
+/**
+ * Returns a script that gives a clone its own host name, machine-id, MAC and IP addresses, SSH keys and
+ * random seed.
+ */
 export function identityScript({ name, topology, machines }: LabPlace, node: Node, hostKey: string): string {
   const q = shellQuote;
   const write = (path: string, mode: string, content: string): string =>

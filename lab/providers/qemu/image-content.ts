@@ -1,7 +1,10 @@
 import { commandPort } from '../../machines/commands/protocol.ts';
 import { guestCommands, guestProgram } from '../../util/programs/guest-program.ts';
 
-/** Volume label of the image's file system (16 bytes at most), by which a box finds its root on any controller. */
+/**
+ * Volume label of the image's file system (16 bytes at most), by which a box finds its root on any
+ * controller.
+ */
 export const rootLabel = 'lab-root';
 
 /** The user with which Vagrant logs in to a box. In the image it has no key and no password. */
@@ -69,7 +72,8 @@ export function guestFiles(authorizedKey: string, hostKey: string): GuestFile[] 
     file('root/.ssh/authorized_keys', `${authorizedKey}\n`, 0o600),
     file('etc/ssh/ssh_host_ed25519_key', hostKey, 0o600),
     ...daemonSettings,
-    // The program that runs commands for the host. It starts only if its virtio port exists, so it never starts in a Vagrant box.
+    // The program that runs commands for the host. It starts only if its virtio port exists, so it never
+    // starts in a Vagrant box.
     file(commandServer.slice(1), guestProgram(new URL('../../machines/commands/server.pl', import.meta.url))),
     file(
       'etc/udev/rules.d/90-lab-commands.rules',
@@ -79,7 +83,8 @@ export function guestFiles(authorizedKey: string, hostKey: string): GuestFile[] 
       '[Unit]',
       'Description=Runs commands for the host',
       'After=network.target',
-      // This unit stops after the cluster software, so that lab can watch a node release the service during a shutdown.
+      // This unit stops after the cluster software, so that lab can watch a node release the service during a
+      // shutdown.
       'Before=heartbeat.service pacemaker.service',
       '[Service]',
       `ExecStart=/usr/bin/perl ${commandServer} /dev/virtio-ports/${commandPort}`,
@@ -88,7 +93,8 @@ export function guestFiles(authorizedKey: string, hostKey: string): GuestFile[] 
       'Restart=always',
       'TasksMax=infinity',
     ]),
-    // At boot, drivers are only loaded for devices that a cluster uses. Triggering udev for all devices takes seconds under emulation.
+    // At boot, drivers are only loaded for devices that a cluster uses. Triggering udev for all devices takes
+    // seconds under emulation.
     file(
       'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf',
       `[Service]\nExecStart=\nExecStart=-udevadm trigger --type=devices --action=add ${usedSubsystems.map((name) => `--subsystem-match=${name}`).join(' ')}\n`,

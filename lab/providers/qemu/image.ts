@@ -23,7 +23,10 @@ import { readJson } from '../../util/input/strict-schema.ts';
 const builderVersion = 3;
 const diskMib = 3072;
 
-/** A hook writes `dpkgOptions` to this file. mmdebstrap's own --dpkgopt is slow: it filters each essential package in Python. */
+/**
+ * A hook writes `dpkgOptions` to this file. mmdebstrap's own --dpkgopt is slow: it filters each essential
+ * package in Python.
+ */
 const dpkgSettings = '/etc/dpkg/dpkg.cfg.d/lab-build';
 const dpkgOptions = [
   ...leftOut.map((path) => `path-exclude=${path}`),
@@ -92,7 +95,9 @@ export async function imageIsBuilt(cache: string, platform: Platform): Promise<b
   return (await newestBuild(join(cache, 'images'), imageId(platform))) !== undefined;
 }
 
-/** Returns the newest build of an image; undefined if there is no build, or if one of its files is missing. */
+/**
+ * Returns the newest build of an image; undefined if there is no build, or if one of its files is missing.
+ */
 async function newestBuild(images: string, id: string): Promise<Image | undefined> {
   const builds = (await readdir(images).catch(() => [])).filter((entry) => entry.startsWith(`${id}-`)).sort();
   const newest = builds.at(-1);
@@ -136,7 +141,8 @@ async function build(
   const options = [
     '--variant=minbase',
     `--include=${image.packages.join(',')}`,
-    // The first packages were extracted without the path filters. Empty these folders; dpkg unpacks those packages again, with the filters.
+    // The first packages were extracted without the path filters. Empty these folders; dpkg unpacks those
+    // packages again, with the filters.
     `--extract-hook=cd "$1" && rm -rf usr/share/doc/* usr/share/locale/* usr/share/man/* && printf '%s\\n' ${dpkgOptions.map(q).join(' ')} > .${dpkgSettings}`,
     `--setup-hook=mkdir -p "$1/etc/initramfs-tools/conf.d" && printf 'MODULES=list\\nCOMPRESS=gzip\\n' > "$1/etc/initramfs-tools/conf.d/lab" && install -m 644 ${q(modules)} "$1/etc/initramfs-tools/modules"`,
     ...(await ownPackageHooks(image.own, work)),
@@ -146,8 +152,8 @@ async function build(
     `--customize-hook=rm ${[...hostAptFiles, dpkgSettings].map((path) => `"$1"${path}`).join(' ')} && rm -f "$1"/etc/apt/sources.list.d/* && install -m 644 ${q(publicList)} "$1/etc/apt/sources.list"`,
     `--customize-hook=cp -r --preserve=mode ${q(overlay)}/. "$1/" && cp ${q(setup)} "$1/setup.sh" && chroot "$1" /bin/sh /setup.sh && rm "$1/setup.sh"`,
     `--customize-hook=mv "$1"${bootFiles.kernel} ${q(join(out, 'vmlinuz'))} && mv "$1"${bootFiles.initrd} ${q(join(out, 'initrd'))}`,
-    // A bind mount shows the tree without /proc, /sys and /dev, which are mounted in it now. metadata_csum_seed, a default of newer mke2fs
-    // releases, is disabled because GRUB 2.06 may refuse it.
+    // A bind mount shows the tree without /proc, /sys and /dev, which are mounted in it now.
+    // metadata_csum_seed, a default of newer mke2fs releases, is disabled because GRUB 2.06 may refuse it.
     `--customize-hook=rm -rf "$1"/var/lib/apt/lists/* "$1"/var/cache/apt/*.bin "$1"/var/cache/apt/archives/*.deb && mount --bind "$1" ${q(tree)} && mke2fs -q -t ext4 -L ${rootLabel} -O ^metadata_csum_seed -E nodiscard -d ${q(tree)} ${q(join(out, 'disk.raw'))} ${diskMib}M && umount ${q(tree)}`,
   ];
   await mmdebstrap(

@@ -14,7 +14,8 @@ export async function ensureKvmOpens(name: string): Promise<void> {
 }
 
 /**
- * Keeps a cluster that was frozen with KVM from being replaced by an emulated one, only because KVM does not work at the moment.
+ * Keeps a cluster that was frozen with KVM from being replaced by an emulated one, only because KVM does not
+ * work at the moment.
  * @throws HostError if that would happen
  */
 export async function ensureKvmIsNotLost(

@@ -9,7 +9,10 @@ import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-version
 import { storedHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
 
-/** Where the machines of labs are kept, and the settings that they must have. An undefined setting accepts any value. */
+/**
+ * Where the machines of labs are kept, and the settings that they must have. An undefined setting accepts any
+ * value.
+ */
 export interface WantedMachines {
   /** The folder that holds the labs' state folders. */
   home: string;
@@ -18,7 +21,10 @@ export interface WantedMachines {
   virtualTime?: VirtualHardware | undefined;
 }
 
-/** Returns the format id that is stored with each lab. A machine state that was saved in a different format cannot be loaded. */
+/**
+ * Returns the format id that is stored with each lab. A machine state that was saved in a different format
+ * cannot be loaded.
+ */
 export async function savedStateFormat({ name }: { name: 'kvm' | 'tcg' }): Promise<string> {
   // With KVM, the saved state depends on the host's CPU.
   const processor = name === 'kvm' ? `, processor ${processorId()}` : '';
@@ -37,7 +43,10 @@ export async function storedMachines(stateFolder: string): Promise<Machines | un
   return await readJson(machinesFile(stateFolder), Machines);
 }
 
-/** Returns false if LAB_KVM asks for other machines than these. Virtual time, if it was asked for, always emulates them. */
+/**
+ * Returns false if LAB_KVM asks for other machines than these. Virtual time, if it was asked for, always
+ * emulates them.
+ */
 export function suitsKvmChoice(
   { name }: Pick<Accelerator, 'name'>,
   time: LabTime | undefined,
@@ -48,8 +57,10 @@ export function suitsKvmChoice(
 }
 
 /**
- * Reads a lab's machines.json. Returns undefined if it is missing or unreadable, or does not match the wanted settings.
- * @param restores true if QEMU will be restarted from a snapshot. Only then may the wanted `flushMs` differ from the stored one.
+ * Reads a lab's machines.json. Returns undefined if it is missing or unreadable, or does not match the wanted
+ * settings.
+ * @param restores true if QEMU will be restarted from a snapshot. Only then may the wanted `flushMs` differ
+ *   from the stored one.
  */
 export async function readMachines(
   { home, time, virtualTime }: WantedMachines,

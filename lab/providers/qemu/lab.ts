@@ -25,8 +25,8 @@ import { nodeNamed } from '../../machines/topology.ts';
 const bootTimeoutMs = 300_000;
 
 /**
- * Attaches to running machines. With `watch`, `lab.broken` rejects if a machine dies. Without `watch`, the QEMU monitors stay free for
- * other commands, because a monitor serves only one client at a time.
+ * Attaches to running machines. With `watch`, `lab.broken` rejects if a machine dies. Without `watch`, the
+ * QEMU monitors stay free for other commands, because a monitor serves only one client at a time.
  * @throws InfrastructureError if a machine's monitor does not answer
  */
 export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boolean }): Promise<Lab> {
@@ -35,7 +35,10 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   const fabric: FabricConnection = await connectFabric(runtime);
   await fabric.takePart(); // Join the virtual clock, if there is one.
   const monitors = new Map<string, Qmp>();
-  /** Nodes that lab itself is stopping or has stopped, so that the end of their process does not count as a crash. */
+  /**
+   * Nodes that lab itself is stopping or has stopped, so that the end of their process does not count as a
+   * crash.
+   */
   const mayBeDown = new Set<string>();
   /** NICs with an unplugged cable, as `<node> <nic>`. */
   const unplugged = new Set<string>();
@@ -53,7 +56,8 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     lastConsoleLines(nodeFiles(state, node).console, lines, fromByte);
   const watch = (node: string, qmp: Qmp): void => {
     monitors.set(node, qmp);
-    // Report I/O errors on the host. QEMU would pause the guest or pass the error on, and either looks like a cluster failure.
+    // Report I/O errors on the host. QEMU would pause the guest or pass the error on, and either looks like a
+    // cluster failure.
     qmp.on('BLOCK_IO_ERROR', (data) => {
       const reason = z.object({ reason: z.string() }).safeParse(data).data?.reason ?? 'I/O error';
       reportBroken(`the host cannot store the disk of ${node} in ${state}: ${reason}`);
@@ -104,7 +108,10 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     await endMachine(machineSockets(runtime, node));
     machine(node).setAway('its power is off');
   };
-  /** Returns the current date on another machine. `node` boots with this date, so that its clock is not behind the others. */
+  /**
+   * Returns the current date on another machine. `node` boots with this date, so that its clock is not behind
+   * the others.
+   */
   const dateOfOthers = async (node: string): Promise<string | undefined> => {
     const answers = await Promise.all(
       machines
@@ -210,7 +217,10 @@ export function snapshotDirectory(state: string, name: string): string {
   return join(state, 'snapshots', name);
 }
 
-/** Moves the disks and memory images of the stopped machines into the snapshot's folder, which gets its final name once complete. */
+/**
+ * Moves the disks and memory images of the stopped machines into the snapshot's folder, which gets its final
+ * name once complete.
+ */
 async function storeSnapshot(place: LabPlace, name: string): Promise<void> {
   const target = snapshotDirectory(place.state, name);
   const incomplete = `${target}.new`;
@@ -226,7 +236,8 @@ async function storeSnapshot(place: LabPlace, name: string): Promise<void> {
 }
 
 /**
- * Starts every machine from a snapshot, on a fresh overlay of its frozen disk, and resumes them together once all are loaded.
+ * Starts every machine from a snapshot, on a fresh overlay of its frozen disk, and resumes them together once
+ * all are loaded.
  * @returns each node with its monitor
  */
 export async function resumeFrom(place: LabPlace, name: string): Promise<(readonly [string, Qmp])[]> {

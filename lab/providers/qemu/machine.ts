@@ -14,7 +14,10 @@ import { forwardedPort, savedState } from '../../machines/host/qemu-versions.ts'
 import { gateEnvironment, pluginFolder } from './virtual-time/plugin.ts';
 import type { MachineSockets } from './paths.ts';
 
-/** Starts QEMU and connects to its monitor. With `incoming`, loads that saved state instead of booting, and leaves the machine paused. */
+/**
+ * Starts QEMU and connects to its monitor. With `incoming`, loads that saved state instead of booting, and
+ * leaves the machine paused.
+ */
 export async function startMachine(spec: MachineSpec, incoming?: string): Promise<Qmp> {
   const { files, name } = spec;
   await endMachine(files);
@@ -70,8 +73,8 @@ async function untilLoaded(qmp: Qmp, name: string): Promise<void> {
 }
 
 /**
- * Resumes a machine after its state was loaded. The time limit is long, because QEMU first reopens its disks, which blocks while the host
- * writes a snapshot to disk.
+ * Resumes a machine after its state was loaded. The time limit is long, because QEMU first reopens its disks,
+ * which blocks while the host writes a snapshot to disk.
  */
 export async function continueLoaded(qmp: Qmp): Promise<void> {
   await qmp.command('cont', {}, 120_000);
@@ -79,7 +82,10 @@ export async function continueLoaded(qmp: Qmp): Promise<void> {
 
 const Migration = z.looseObject({ status: z.string().optional(), 'error-desc': z.string().optional() });
 
-/** Writes memory and device state of a stopped machine to its `saved` file. The machine cannot resume afterwards. */
+/**
+ * Writes memory and device state of a stopped machine to its `saved` file. The machine cannot resume
+ * afterwards.
+ */
 export async function saveState(qmp: Qmp, name: string): Promise<void> {
   await qmp.command('migrate-set-parameters', { 'max-bandwidth': 1e12 });
   await qmp.command('migrate', { uri: savedState.saveTo });
@@ -111,7 +117,10 @@ function portFile(qmpSocket: string): string {
   return qmpSocket.replace(/\.qmp$/, '.port');
 }
 
-/** Returns the port on 127.0.0.1 that is forwarded to the machine's sshd, as recorded when the machine last started. */
+/**
+ * Returns the port on 127.0.0.1 that is forwarded to the machine's sshd, as recorded when the machine last
+ * started.
+ */
 export async function sshPort(qmpSocket: string, name: string): Promise<number> {
   const port = Number(await readFile(portFile(qmpSocket), 'utf8').catch(() => ''));
   if (!Number.isInteger(port) || port <= 0) throw new InfrastructureError(`${name} is not running`);

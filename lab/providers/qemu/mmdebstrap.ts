@@ -9,7 +9,10 @@ import { shellQuote as q } from '../../util/programs/shell-quote.ts';
 import { namespaceRefusal, unsharePrefix } from './namespaces.ts';
 import { packageArchive, withoutSecrets } from './package-archive.ts';
 
-/** Files in the new system that hold the host's proxy settings and passwords. The caller's hooks must remove them. */
+/**
+ * Files in the new system that hold the host's proxy settings and passwords. The caller's hooks must remove
+ * them.
+ */
 export const hostAptFiles = [
   '/etc/apt/apt.conf.d/98lab-build',
   '/etc/apt/auth.conf.d/lab-build.conf',
@@ -20,7 +23,10 @@ export interface Bootstrap {
   source: PackageSource;
   /** A folder for temporary files. */
   work: string;
-  /** Options for mmdebstrap. They must include hooks that copy the result out of the tree, because the tree is deleted afterwards. */
+  /**
+   * Options for mmdebstrap. They must include hooks that copy the result out of the tree, because the tree is
+   * deleted afterwards.
+   */
   options: readonly string[];
   log: string;
 }
@@ -40,7 +46,8 @@ export async function mmdebstrap(
   };
   const args = [
     '--aptopt=APT::Install-Recommends "false"',
-    // The settings are passed in files, because they may contain passwords, and every user of this host can see command lines.
+    // The settings are passed in files, because they may contain passwords, and every user of this host can
+    // see command lines.
     `--setup-hook=mkdir -p "$1/etc/apt/auth.conf.d" && cp ${q(await writeAptFile('settings', archive.configuration))} "$1"${hostAptFiles[0]} && cp ${q(await writeAptFile('logins', archive.logins))} "$1"${hostAptFiles[1]}`,
     ...options,
     '--format=null',

@@ -12,7 +12,10 @@ export interface NamespaceRefusal {
   remedy: string;
 }
 
-/** Returns the prefix that runs a command as root in a new mount namespace. The system image is built in such a namespace. */
+/**
+ * Returns the prefix that runs a command as root in a new mount namespace. The system image is built in such
+ * a namespace.
+ */
 export function unsharePrefix(root: boolean): string[] {
   return ['unshare', ...(root ? [] : ['--map-root-user', '--map-auto']), '--mount'];
 }
@@ -49,7 +52,10 @@ export async function refusalOf(
 const privilegedHint =
   "start the container with --privileged (GitLab Runner: 'privileged = true'), and run lab as root in it";
 
-/** Sysctls that can deny namespaces to ordinary users. Each entry has the name, the denying value, an allowing value and an explanation. */
+/**
+ * Sysctls that can deny namespaces to ordinary users. Each entry has the name, the denying value, an allowing
+ * value and an explanation.
+ */
 const sysctls = [
   ['kernel.apparmor_restrict_unprivileged_userns', '1', '0', 'AppArmor restricts user namespaces'],
   ['kernel.unprivileged_userns_clone', '0', '1', 'only root may create user namespaces'],
@@ -80,7 +86,10 @@ function refusalFrom(output: string, root: boolean, fsRoot: string): NamespaceRe
   return { why: output, remedy: 'run lab as root, which needs no user namespace' };
 }
 
-/** Returns a range of subordinate ids above all existing ranges, because the ranges of two users must not overlap. */
+/**
+ * Returns a range of subordinate ids above all existing ranges, because the ranges of two users must not
+ * overlap.
+ */
 function freeRange(ranges: string): string {
   const ends = [...ranges.matchAll(/^[^:\n]*:(\d+):(\d+)$/gm)].map(
     (each) => Number(each[1]) + Number(each[2]),

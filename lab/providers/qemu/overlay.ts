@@ -4,8 +4,8 @@ import { makeFolder } from '../../util/files/make-folder.ts';
 import type { GuestFile } from './image-content.ts';
 
 /**
- * Writes files to a folder that is later copied over the root of an image, with its modes. Every mode is set explicitly: the user's
- * umask would otherwise decide who may enter /, /etc and /usr in the guest.
+ * Writes files to a folder that is later copied over the root of an image, with its modes. Every mode is set
+ * explicitly: the user's umask would otherwise decide who may enter /, /etc and /usr in the guest.
  */
 export async function writeOverlay(overlay: string, files: readonly GuestFile[]): Promise<void> {
   for (const file of files) {

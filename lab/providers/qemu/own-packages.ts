@@ -26,7 +26,9 @@ export function installOwnPackages({ debs, apt }: OwnPackages): string {
   ].join('\n');
 }
 
-/** Copies a user's packages to the folder of a build, and returns the options of mmdebstrap that install them. */
+/**
+ * Copies a user's packages to the folder of a build, and returns the options of mmdebstrap that install them.
+ */
 export async function ownPackageHooks(own: OwnPackages | undefined, work: string): Promise<string[]> {
   if (own === undefined) return [];
   const folder = join(work, 'own-packages');

@@ -7,7 +7,10 @@ import { runProgram } from '../../util/programs/run-program.ts';
 
 /** What mmdebstrap needs to reach an archive of Debian packages. */
 export interface PackageArchive {
-  /** Lines of a sources.list. Each names the keyring, because mmdebstrap can only work that out if gpg is installed. */
+  /**
+   * Lines of a sources.list. Each names the keyring, because mmdebstrap can only work that out if gpg is
+   * installed.
+   */
   sources: string[];
   /** Lines for apt.conf(5). */
   configuration: string[];
@@ -28,7 +31,10 @@ const publicSecurityMirror = 'http://security.debian.org/debian-security';
 const helperFolder = '/usr/lib/apt';
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/** Returns the image's final sources.list. It names Debian's public mirrors, because a guest may not reach the host's mirror. */
+/**
+ * Returns the image's final sources.list. It names Debian's public mirrors, because a guest may not reach the
+ * host's mirror.
+ */
 export function publicSources(suite: string): string[] {
   return publicRepositories(suite).map((each) => `deb ${each.url} ${each.suite} main`);
 }
@@ -42,8 +48,9 @@ function publicRepositories(suite: string): Repository[] {
 }
 
 /**
- * Returns the mirrors, proxies and logins that apt uses on this host, because mmdebstrap ignores the host's apt settings. Proxy
- * variables such as http_proxy need no handling: apt reads them itself. Signatures are always verified.
+ * Returns the mirrors, proxies and logins that apt uses on this host, because mmdebstrap ignores the host's
+ * apt settings. Proxy variables such as http_proxy need no handling: apt reads them itself. Signatures are
+ * always verified.
  * @param suite the Debian release of the image, e.g. bookworm
  * @param fsRoot the folder that contains /etc; only tests override it
  */
@@ -67,7 +74,8 @@ export async function packageArchive(
     if (proxy !== undefined)
       configuration.push(`Acquire::${protocol.slice(0, -1)}::Proxy::${hostname} "${proxy}";`);
   }
-  // If the host accepts expired package lists, so does the build. Mirrors that are no longer updated need this.
+  // If the host accepts expired package lists, so does the build. Mirrors that are no longer updated need
+  // this.
   if (/^(false|0|no|off)$/.test((await aptSetting('Acquire::Check-Valid-Until', host)) ?? ''))
     configuration.push('Acquire::Check-Valid-Until "false";');
   return {
@@ -104,8 +112,8 @@ function loginOf(url: string): string[] {
 }
 
 /**
- * Returns the repositories of a Debian host, for the release of the image. The main archive is recognised by its `<release>-updates` suite,
- * because third-party repositories also have a suite named `<release>`.
+ * Returns the repositories of a Debian host, for the release of the image. The main archive is recognised by
+ * its `<release>-updates` suite, because third-party repositories also have a suite named `<release>`.
  */
 async function hostRepositories(suite: string, host: Host): Promise<Repository[] | undefined> {
   const release = /^VERSION_CODENAME="?([a-z]+)"?$/m.exec(host.osRelease)?.[1];
@@ -125,7 +133,10 @@ async function hostRepositories(suite: string, host: Host): Promise<Repository[]
   return wanted.every(({ url }) => url === publicMirror || url === publicSecurityMirror) ? undefined : wanted;
 }
 
-/** Returns apt's proxy for a URL: DIRECT if proxies are explicitly disabled, undefined if nothing is configured. */
+/**
+ * Returns apt's proxy for a URL: DIRECT if proxies are explicitly disabled, undefined if nothing is
+ * configured.
+ */
 async function hostProxy(url: string, host: Host): Promise<string | undefined> {
   // apt-helper takes per-host proxies into account, and runs the Proxy-Auto-Detect program.
   const output = await apt('apt-helper', ['auto-detect-proxy', url], host);

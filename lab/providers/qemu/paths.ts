@@ -11,12 +11,15 @@ export function cacheDirectory(): string {
   return cacheFolder(process.env);
 }
 
-/** The longest XDG_RUNTIME_DIR or TMPDIR that still leaves room for `/lab-<uid>/<12 digits>/<node>.<nic>` in a socket path. */
+/**
+ * The longest XDG_RUNTIME_DIR or TMPDIR that still leaves room for `/lab-<uid>/<12 digits>/<node>.<nic>` in a
+ * socket path.
+ */
 const maxBaseBytes = 42;
 
 /**
- * The folder of all runtime folders of this user. Sockets live here and not in the lab's state folder, because a Unix
- * socket's path holds at most 107 bytes (unix(7)).
+ * The folder of all runtime folders of this user. Sockets live here and not in the lab's state folder,
+ * because a Unix socket's path holds at most 107 bytes (unix(7)).
  */
 export function runtimeRoot(): string {
   const wanted = process.env['XDG_RUNTIME_DIR'] || tmpdir();
@@ -24,17 +27,23 @@ export function runtimeRoot(): string {
   return join(base, `lab-${userInfo().uid}`);
 }
 
-/** The file that names the runtime folder of a cluster. It is needed because `runtimeRoot` differs between cron, sudo and a login shell. */
+/**
+ * The file that names the runtime folder of a cluster. It is needed because `runtimeRoot` differs between
+ * cron, sudo and a login shell.
+ */
 export function runtimePointerFile(stateDirectory: string): string {
   return join(stateDirectory, 'runtime-folder');
 }
 
-/** The runtime folder in which a cluster was started, or else the one in which this process would start it. */
+/**
+ * The runtime folder in which a cluster was started, or else the one in which this process would start it.
+ */
 export function runtimeDirectory(stateDirectory: string): string {
   const name = shortHash(resolve(stateDirectory), 12);
   const note = runtimePointerFile(stateDirectory);
   const noted = existsSync(note) ? readFileSync(note, 'utf8') : '';
-  // Ignore the note in a copied state folder: it points to the original cluster, whose path has a different hash.
+  // Ignore the note in a copied state folder: it points to the original cluster, whose path has a different
+  // hash.
   const isValid =
     basename(noted) === name && existsSync(noted) && isOwnFolder(dirname(noted)) && isOwnFolder(noted);
   return isValid ? noted : join(runtimeRoot(), name);
@@ -42,7 +51,8 @@ export function runtimeDirectory(stateDirectory: string): string {
 
 /**
  * Makes a folder that only its owner can enter.
- * @throws HostError if the folder exists and belongs to another user, which can happen in a shared folder such as /tmp
+ * @throws HostError if the folder exists and belongs to another user, which can happen in a shared folder
+ *   such as /tmp
  */
 export async function makePrivateFolder(directory: string): Promise<void> {
   await makeFolder(directory, { mode: 0o700 });
@@ -60,7 +70,10 @@ export function isOwnFolder(directory: string): boolean {
   return found?.isDirectory() === true && found.uid === userInfo().uid;
 }
 
-/** Files of one node inside the lab's state folder. QEMU writes its memory and device state to `saved` for a snapshot. */
+/**
+ * Files of one node inside the lab's state folder. QEMU writes its memory and device state to `saved` for a
+ * snapshot.
+ */
 export function nodeFiles(stateDirectory: string, node: string) {
   const directory = join(stateDirectory, 'nodes', node);
   const at = (name: string): string => join(directory, name);
@@ -68,8 +81,8 @@ export function nodeFiles(stateDirectory: string, node: string) {
 }
 
 /**
- * Sockets and pid file of one machine inside a runtime folder. `switchQmp` is a second monitor, reserved for fencing, because a monitor
- * serves only one client at a time.
+ * Sockets and pid file of one machine inside a runtime folder. `switchQmp` is a second monitor, reserved for
+ * fencing, because a monitor serves only one client at a time.
  */
 export type MachineSockets = Record<'qmp' | 'switchQmp' | 'pidFile', string>;
 

@@ -4,9 +4,15 @@ import { Accelerator, hardwareOf, macAddress, type MachineSpec } from './argumen
 import { fabricSockets, machineSockets, nicSocket, nodeFiles } from './paths.ts';
 import type { LabRequest } from '../../provider.ts';
 
-/** `.lab/<name>/machines.json`, which later commands read to reach the machines. It has mode 0600, as it holds SSH keys. */
+/**
+ * `.lab/<name>/machines.json`, which later commands read to reach the machines. It has mode 0600, as it holds
+ * SSH keys.
+ */
 export const Machines = z.strictObject({
-  /** The format of the saved machine states, including the QEMU version. States in a different format are not loaded. */
+  /**
+   * The format of the saved machine states, including the QEMU version. States in a different format are not
+   * loaded.
+   */
   stateVersion: z.string(),
   kernel: z.string(),
   initrd: z.string(),

@@ -27,7 +27,10 @@ export async function startQemu(
   throw new InfrastructureError(errors === '' ? failure : `${failure}: ${errors}`);
 }
 
-/** Returns the pid in a pid file, if that process is running and has `mark` on its command line. The mark guards against reused pids. */
+/**
+ * Returns the pid in a pid file, if that process is running and has `mark` on its command line. The mark
+ * guards against reused pids.
+ */
 export async function runningPid(pidFile: string, mark: string): Promise<number | undefined> {
   const pid = Number(await readFile(pidFile, 'utf8').catch(() => ''));
   if (!Number.isInteger(pid) || pid <= 1) return undefined;
@@ -59,8 +62,9 @@ export async function killNow(pid: number): Promise<void> {
 }
 
 /**
- * Returns whether a process has closed its files, given its /proc/<pid>/stat. A process shows as a zombie as soon as its main thread exits,
- * but another thread may still be freeing memory and holding the lock on the disk image.
+ * Returns whether a process has closed its files, given its /proc/<pid>/stat. A process shows as a zombie as
+ * soon as its main thread exits, but another thread may still be freeing memory and holding the lock on the
+ * disk image.
  */
 export function hasEnded(stat: string): boolean {
   const [state = '', ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -6,7 +6,10 @@ import { makeFolder } from '../../util/files/make-folder.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 
-/** Returns the folder that lists all of this user's Vagrant labs. Like their machines, it must survive a reboot of the host. */
+/**
+ * Returns the folder that lists all of this user's Vagrant labs. Like their machines, it must survive a
+ * reboot of the host.
+ */
 function indexDirectory(): string {
   return join(stateFolder(process.env), 'vagrant-labs');
 }

@@ -21,7 +21,8 @@ export interface VagrantOptions {
 }
 
 /**
- * A line of machine-readable output: `timestamp,target,type,data...`, in which commas and line ends are escaped.
+ * A line of machine-readable output: `timestamp,target,type,data...`, in which commas and line ends are
+ * escaped.
  * @returns undefined for a line of another form: plugins and Ruby print warnings in between
  * @see https://developer.hashicorp.com/vagrant/docs/cli/machine-readable
  */
@@ -31,12 +32,16 @@ export function parseMessage(line: string): VagrantMessage | undefined {
   return { target, type, data: data.map(unescape) };
 }
 
-// Vagrant escapes a line end as `\n` or `\r\n`, but does not escape backslashes. So the `\n` in `C:\nodes` must not become a line end.
-// In a path, we treat `\n` as a line end only if the text ends there, or if what follows looks like the start of a new line.
+// Vagrant escapes a line end as `\n` or `\r\n`, but does not escape backslashes. So the `\n` in `C:\nodes`
+// must not become a line end. In a path, we treat `\n` as a line end only if the text ends there, or if what
+// follows looks like the start of a new line.
 const startOfLine = String.raw`\\[nr]|[\sA-Z]|hint: `;
 const escapedLineEnd = String.raw`\\r\\n|\\n(?:${startOfLine}|$)`;
 const drive = String.raw`[A-Za-z]:(?=\\)`;
-/** One component of a Windows path. It ends before a closing quote, the next path, or a character that Windows forbids. */
+/**
+ * One component of a Windows path. It ends before a closing quote, the next path, or a character that Windows
+ * forbids.
+ */
 const fileName = String.raw`(?:(?!${drive}|['\x60]\B)[^\\/:*?"<>|])+`;
 const windowsPath = String.raw`(?<=^|\W|\\[nr])(?:${drive}|\\)(?:(?!${escapedLineEnd})\\${fileName})+`;
 const pathOrLineEnd = new RegExp(String.raw`${windowsPath}|\\[nr]`, 'g');
@@ -50,8 +55,10 @@ function unescape(field: string): string {
 }
 
 /**
- * Runs `vagrant` in the folder of a lab and returns its messages. Those of type `ui` are also shown live as progress notes.
- * @throws HostError with Vagrant's own reason when it fails; InterruptedError; InfrastructureError when it takes too long
+ * Runs `vagrant` in the folder of a lab and returns its messages. Those of type `ui` are also shown live as
+ * progress notes.
+ * @throws HostError with Vagrant's own reason when it fails; InterruptedError; InfrastructureError when it
+ *   takes too long
  */
 export async function vagrant(
   args: readonly string[],
@@ -84,7 +91,10 @@ export async function vagrant(
   throw vagrantFailure(command, messages, otherLines);
 }
 
-/** Returns the text of a `ui` message as a progress note; undefined for other messages, empty lines and progress bars. */
+/**
+ * Returns the text of a `ui` message as a progress note; undefined for other messages, empty lines and
+ * progress bars.
+ */
 function noteOf({ type, target, data }: VagrantMessage): string | undefined {
   const [kind, ...rest] = data;
   const text = withoutPrefixes(rest.join(',').replace(/\s+/g, ' ').trim(), target);
@@ -94,7 +104,10 @@ function noteOf({ type, target, data }: VagrantMessage): string | undefined {
   return target === '' ? text : `${target}: ${text}`;
 }
 
-/** Removes the machine's name from the start of a line. Vagrant prefixes each line with the name, sometimes more than once. */
+/**
+ * Removes the machine's name from the start of a line. Vagrant prefixes each line with the name, sometimes
+ * more than once.
+ */
 function withoutPrefixes(text: string, target: string): string {
   const prefix = [`==> ${target}:`, `${target}:`].find((each) => target !== '' && text.startsWith(each));
   return prefix === undefined ? text : withoutPrefixes(text.slice(prefix.length).trim(), target);
@@ -105,8 +118,9 @@ function lastNote(messages: readonly VagrantMessage[]): string {
 }
 
 /**
- * Known failures: a pattern and a hint. A pattern matches Vagrant's error class (lib/vagrant/errors.rb and its plugins) or its
- * message, because the class is always BatchMultiError when machines are created in parallel.
+ * Known failures: a pattern and a hint. A pattern matches Vagrant's error class (lib/vagrant/errors.rb and
+ * its plugins) or its message, because the class is always BatchMultiError when machines are created in
+ * parallel.
  */
 const knownFailures = [
   // Keep the first two entries ahead of ProviderNotUsable, because Vagrant may report both with that class.
@@ -182,7 +196,10 @@ export async function vagrantVersion(cwd: string): Promise<string> {
   throw new HostError(`vagrant --version ${result.how}: ${result.output}`, 'run lab doctor');
 }
 
-/** Searches the output of `vagrant box list`, where each `box-name` message is followed by that box's `box-provider`. */
+/**
+ * Searches the output of `vagrant box list`, where each `box-name` message is followed by that box's
+ * `box-provider`.
+ */
 export function hasBox(
   messages: readonly Pick<VagrantMessage, 'type' | 'data'>[],
   name: string,

@@ -5,8 +5,9 @@ import { guestRules } from './guest-network/rules.ts';
 import { guestObserver } from './guest-network/observer.ts';
 
 /**
- * Replaces the fabric (lab's virtual switch) under Vagrant. Rules that drop or delay frames run in the receiving guests, and
- * captures on the clients observe the traffic. See guestRules and guestObserver for the limits.
+ * Replaces the fabric (lab's virtual switch) under Vagrant. Rules that drop or delay frames run in the
+ * receiving guests, and captures on the clients observe the traffic. See guestRules and guestObserver for the
+ * limits.
  * @param directory the lab's folder, where its fencing process writes its events
  */
 export function guestNetwork(

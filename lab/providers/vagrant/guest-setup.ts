@@ -1,7 +1,10 @@
 import { guestProgram } from '../../util/programs/guest-program.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
-/** Returns the command that lets root log in with the key of the lab. It runs as Vagrant's login user, before anything is provisioned. */
+/**
+ * Returns the command that lets root log in with the key of the lab. It runs as Vagrant's login user, before
+ * anything is provisioned.
+ */
 export function guestSetupCommand(publicKey: string, { emulated }: { emulated: boolean }): string {
   const program = guestProgram(new URL('guest-setup.sh', import.meta.url));
   const words = ['sh', '-c', program, 'sh', publicKey, emulated ? 'emulated' : 'accelerated'];

@@ -8,7 +8,10 @@ export interface MachineId {
 
 export const hasPower = (state: string): boolean => state === 'running' || state === 'paused';
 
-/** Controls machines that Vagrant made, with the hypervisor's own tool. Calls have time limits and throw InfrastructureError or HostError. */
+/**
+ * Controls machines that Vagrant made, with the hypervisor's own tool. Calls have time limits and throw
+ * InfrastructureError or HostError.
+ */
 export interface Hypervisor {
   readonly name: 'virtualbox' | 'libvirt';
   /** `missing`: somebody deleted the machine without Vagrant. */
@@ -21,12 +24,18 @@ export interface Hypervisor {
   reset(id: string): Promise<void>;
   pause(id: string): Promise<void>;
   resume(id: string): Promise<void>;
-  /** Pulls or plugs the cable of a NIC: eth1 is the node's second NIC, after the provider's own. The link state survives a power cycle. */
+  /**
+   * Pulls or plugs the cable of a NIC: eth1 is the node's second NIC, after the provider's own. The link
+   * state survives a power cycle.
+   */
   link(machine: MachineId, nic: string, state: 'up' | 'down'): Promise<void>;
   linkState(machine: MachineId, nic: string): Promise<'up' | 'down'>;
   /** Returns the host port that is now forwarded to the machine's SSH server, if any. */
   sshPort?(id: string): Promise<number | undefined>;
-  /** Pauses all machines, saves their memory and disks, and resumes them. Replaces an older snapshot of this name. */
+  /**
+   * Pauses all machines, saves their memory and disks, and resumes them. Replaces an older snapshot of this
+   * name.
+   */
   takeSnapshot(machines: readonly MachineId[], name: string): Promise<void>;
   /** True when every machine has a snapshot of this name. */
   hasSnapshot(machines: readonly MachineId[], name: string): Promise<boolean>;
@@ -34,6 +43,9 @@ export interface Hypervisor {
   restoreSnapshot(machines: readonly MachineId[], name: string): Promise<void>;
   /** Versions for the record of a run, e.g. `libvirt: 9.0.0`. */
   facts(): Promise<Readonly<Record<string, string>>>;
-  /** Returns e.g. `kvm`, `tcg` (emulation), `virtualbox` or `virtualbox-nem`. Runs with different accelerators are never compared. */
+  /**
+   * Returns e.g. `kvm`, `tcg` (emulation), `virtualbox` or `virtualbox-nem`. Runs with different accelerators
+   * are never compared.
+   */
   accelerator(id: string): Promise<string>;
 }

@@ -28,7 +28,8 @@ const bootTimeoutMs = 600_000;
 
 /**
  * Connects to the running machines of a lab.
- * @param checkEveryMs how often to check that the machines still run (default: never); `broken` rejects if one has stopped unexpectedly
+ * @param checkEveryMs how often to check that the machines still run (default: never); `broken` rejects if
+ *   one has stopped unexpectedly
  */
 export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEveryMs?: number } = {}): Lab {
   const { topology, hypervisor, state, directory } = setup;

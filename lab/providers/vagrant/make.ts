@@ -31,7 +31,10 @@ export interface MakeContext {
   signal: AbortSignal;
 }
 
-/** Creates the machines with `vagrant up` and enables root login. Resumes an earlier attempt if its Vagrantfile was the same. */
+/**
+ * Creates the machines with `vagrant up` and enables root login. Resumes an earlier attempt if its
+ * Vagrantfile was the same.
+ */
 export async function makeMachines(context: MakeContext): Promise<void> {
   const { request, directory, hypervisor, box, progress, signal } = context;
   const isBoxMadeByLab = box.url === undefined && box.name.startsWith('lab/');
@@ -45,7 +48,8 @@ export async function makeMachines(context: MakeContext): Promise<void> {
       accelerator: context.emulated ? 'tcg' : 'kvm',
       bootTimeoutSeconds,
       consoleDirectory: join(directory, 'nodes'),
-      // A box that lab has packed or prepared already has all packages, so its machines need no Internet access.
+      // A box that lab has packed or prepared already has all packages, so its machines need no Internet
+      // access.
       internet: !isBoxMadeByLab,
     },
   });
@@ -108,7 +112,10 @@ async function allowRootLogin(context: MakeContext): Promise<void> {
   });
 }
 
-/** Logs in as Vagrant's user to install the lab's key for root, and reads the node's host key and MAC addresses. */
+/**
+ * Logs in as Vagrant's user to install the lab's key for root, and reads the node's host key and MAC
+ * addresses.
+ */
 async function setUpNode(
   { request: { platform }, emulated }: MakeContext,
   node: Node,

@@ -30,7 +30,10 @@ export interface Preparation {
   packages?: PackageSource | undefined;
 }
 
-/** Time limit for each step of the preparation, and for the lock. It is long, because the first step may download 450 MB. */
+/**
+ * Time limit for each step of the preparation, and for the lock. It is long, because the first step may
+ * download 450 MB.
+ */
 const timeoutMs = 240 * 60_000;
 
 /** eth1 has no address, so that no configuration for eth1 ends up in the box. */
@@ -53,7 +56,10 @@ const provisioners = (provider: BoxProvider, hasOwnPackages: boolean): string[] 
   'config.vm.provision "prove", type: "shell", path: "prove.sh", run: "never"',
 ];
 
-/** Returns a Vagrant box with the packages and settings of the system image. The first call builds this box from the source box. */
+/**
+ * Returns a Vagrant box with the packages and settings of the system image. The first call builds this box
+ * from the source box.
+ */
 export async function preparedBox(
   preparation: Preparation,
   progress: Progress,
@@ -105,7 +111,8 @@ async function writeVagrantProject(
   await writeFile(join(work, 'Vagrantfile'), machine);
   for (const [name, text] of Object.entries(preparationScripts(platform, hostArch(), emulated)))
     await writeFile(join(work, `${name}.sh`), text);
-  // vagrant-libvirt calls these programs to clean the disk. prove.sh does that already, so stub them to avoid needing libguestfs.
+  // vagrant-libvirt calls these programs to clean the disk. prove.sh does that already, so stub them to avoid
+  // needing libguestfs.
   for (const name of ['virt-sysprep', 'virt-sparsify'])
     await writeFile(join(work, name), '#!/bin/sh\n', { mode: 0o755 });
 }
@@ -169,7 +176,8 @@ export function preparationScripts(
   const packages = (image?.packages ?? []).filter(
     (name) => !packagesTheBoxHas.test(name) && (arch === 'x64' || name !== 'user-mode-linux'),
   );
-  // Leave the box's NIC naming alone, or Vagrant could not reach it. The serial console is last so that programs write to it.
+  // Leave the box's NIC naming alone, or Vagrant could not reach it. The serial console is last so that
+  // programs write to it.
   const commandLine = [
     ...kernelArguments.filter((word) => !/^(?:console|net\.ifnames|biosdevname)=/.test(word)),
     'console=tty0',
@@ -194,7 +202,8 @@ export function preparationScripts(
   const values = {
     console,
     files: files.join('\n'),
-    // Optional commands are appended here. A separate placeholder would leave an empty line, which changes every box's hash.
+    // Optional commands are appended here. A separate placeholder would leave an empty line, which changes
+    // every box's hash.
     packages: [packages.map(shellQuote).join(' '), ...installUserPackages].join('\n'),
     quietSystem: [quietSystem(), ...disabled].join('\n'),
   };

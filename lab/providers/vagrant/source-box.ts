@@ -19,10 +19,16 @@ export interface BoxHost {
   missing: readonly string[];
 }
 
-/** `packed`: made from lab's system image. `prepared`: `box` with lab's packages added. `why` is shown to the user. */
+/**
+ * `packed`: made from lab's system image. `prepared`: `box` with lab's packages added. `why` is shown to the
+ * user.
+ */
 export type SourceBox = { why: string } & ({ use: 'packed' } | { use: 'prepared' | 'as it is'; box: Box });
 
-/** A twin's platform is an ordinary one (`parent`) with additional packages, so no ready-made box is enough for it. */
+/**
+ * A twin's platform is an ordinary one (`parent`) with additional packages, so no ready-made box is enough
+ * for it.
+ */
 const isTwin = ({ parent }: Platform): boolean => parent !== undefined;
 
 export function thisBoxHost(): BoxHost {
@@ -31,7 +37,8 @@ export function thisBoxHost(): BoxHost {
 }
 
 /**
- * Chooses the first that is available: the box in lab.yaml, the system image (if this host can build it), or a box with a plain system.
+ * Chooses the first that is available: the box in lab.yaml, the system image (if this host can build it), or
+ * a box with a plain system.
  * @throws HostError if none is available
  */
 export function sourceBox(
@@ -87,7 +94,8 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
   try {
     return await preparedBox({ ...request, source: source.box }, progress, signal);
   } catch (error) {
-    // If the user's own box cannot be prepared, use it unchanged, as it may have all packages. That is never so for a twin, or for the base box.
+    // If the user's own box cannot be prepared, use it unchanged, as it may have all packages. That is never
+    // so for a twin, or for the base box.
     if (
       configured === undefined ||
       isTwin(platform) ||

@@ -9,8 +9,8 @@ export interface VagrantAccess {
 }
 
 /**
- * Parses the output of `vagrant ssh-config` (ssh_config(5)), by machine. lab uses this login once, to install its own key for root,
- * because `vagrant ssh` is too slow for running commands.
+ * Parses the output of `vagrant ssh-config` (ssh_config(5)), by machine. lab uses this login once, to install
+ * its own key for root, because `vagrant ssh` is too slow for running commands.
  * @throws InfrastructureError if the entry of a machine is incomplete
  */
 export function parseSshConfig(text: string): Map<string, VagrantAccess> {
@@ -42,7 +42,10 @@ function accessOf(name: string, options: ReadonlyMap<string, string>): VagrantAc
   return { host, port, user, identityFile };
 }
 
-/** On Windows, turns a path of MSYS or Cygwin, such as /c/Users or /cygdrive/c/Users, into C:/Users. Vagrant prints those in their shells. */
+/**
+ * On Windows, turns a path of MSYS or Cygwin, such as /c/Users or /cygdrive/c/Users, into C:/Users. Vagrant
+ * prints those in their shells.
+ */
 export function nativePath(path: string, platform: NodeJS.Platform = process.platform): string {
   if (platform !== 'win32') return path;
   return path.replace(/^(?:\/cygdrive)?\/([a-z])\//i, (_, drive: string) => `${drive.toUpperCase()}:/`);

@@ -6,7 +6,10 @@ import { replaceFile } from '../../util/files/files.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
 
-/** `.lab/<name>/vagrant.json`, which later commands read to reach the machines. It has mode 0600, as it holds an SSH key. */
+/**
+ * `.lab/<name>/vagrant.json`, which later commands read to reach the machines. It has mode 0600, as it holds
+ * an SSH key.
+ */
 const VagrantState = z.strictObject({
   schema: z.literal(1),
   provider: z.enum(['virtualbox', 'libvirt']),
@@ -49,7 +52,10 @@ export async function writeState(directory: string, state: VagrantState): Promis
   await replaceFile(join(directory, stateFile), `${JSON.stringify(state, null, 2)}\n`, { mode: 0o600 });
 }
 
-/** Reads the hypervisor's UUID for a node from Vagrant's state. Returns undefined if Vagrant has not created the machine. */
+/**
+ * Reads the hypervisor's UUID for a node from Vagrant's state. Returns undefined if Vagrant has not created
+ * the machine.
+ */
 export async function machineId(
   directory: string,
   node: string,

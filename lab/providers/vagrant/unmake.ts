@@ -10,7 +10,10 @@ import { fencingFiles } from './fencing/files.ts';
 import { machineId, stateFile } from './state.ts';
 import type { Hypervisor } from './hypervisor.ts';
 
-/** Returns the ids of all machines that Vagrant made in this folder, including nodes that the topology no longer has. */
+/**
+ * Returns the ids of all machines that Vagrant made in this folder, including nodes that the topology no
+ * longer has.
+ */
 export async function existingMachines(directory: string, provider: Hypervisor['name']): Promise<string[]> {
   const nodes = await readdir(join(directory, '.vagrant', 'machines')).catch(() => []);
   const ids = await Promise.all(nodes.map((node) => machineId(directory, node, provider)));
@@ -18,7 +21,8 @@ export async function existingMachines(directory: string, provider: Hypervisor['
 }
 
 /**
- * Destroys the folder's machines with their disks, snapshots and networks, even if the Vagrantfile is gone. Idempotent.
+ * Destroys the folder's machines with their disks, snapshots and networks, even if the Vagrantfile is gone.
+ * Idempotent.
  * @throws HostError from Vagrant
  */
 export async function destroyMachines(
@@ -35,7 +39,8 @@ export async function destroyMachines(
     if (!existsSync(file)) await writeFile(file, minimalVagrantfile(nodes));
     await vagrant(['destroy', '--force'], { cwd: directory, progress, signal, timeoutMs: 10 * 60_000 });
   }
-  // Delete the state file only after the machines. Without this file, the next `up` would mistake provisioned machines for new ones.
+  // Delete the state file only after the machines. Without this file, the next `up` would mistake provisioned
+  // machines for new ones.
   await rm(join(directory, stateFile), { force: true });
   for (const folder of [join(directory, 'nodes'), fencingFiles(directory).folder])
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });

@@ -18,7 +18,10 @@ export function boxSource({ box: { version, url, checksum } }: VagrantfileReques
   );
 }
 
-/** Returns the lines that build the base box from Debian's cloud image; no lines if the request names a different box. */
+/**
+ * Returns the lines that build the base box from Debian's cloud image; no lines if the request names a
+ * different box.
+ */
 export function baseBoxLines({ box, platform, options }: VagrantfileRequest): string[] {
   if (box.name !== baseBox(platform)?.name || box.url !== undefined) return [];
   const release = `system: ${rubyString(platform.name)}, suite: ${rubyString(platform.image?.suite ?? '')}`;

@@ -9,7 +9,8 @@ export const libvirt: Dialect = {
   rubyVarName: 'libvirt',
   devices,
 
-  // The lines for all machines. Only a standalone Vagrantfile has `userChoices`: Ruby expressions for the hardware that its user picks.
+  // The lines for all machines. Only a standalone Vagrantfile has `userChoices`: Ruby expressions for the
+  // hardware that its user picks.
   shared: (request, userChoices) => [
     ...xmlPreamble(request),
     ...(userChoices === undefined ? isolatedNetworkOptions : []),
@@ -59,7 +60,10 @@ function cpuSettings(accelerator: 'kvm' | 'tcg' | undefined): string[] {
   return ['if Lab::Host.kvm?', ...indented(kvm), 'else', ...indented(emulated), 'end'];
 }
 
-/** If the machines must not reach the Internet, isolates the management network, over which Vagrant reaches eth0 of each machine. */
+/**
+ * If the machines must not reach the Internet, isolates the management network, over which Vagrant reaches
+ * eth0 of each machine.
+ */
 function managementNetwork({ options }: VagrantfileRequest): string[] {
   if (options?.internet !== false) return [];
   return [
@@ -77,16 +81,19 @@ function storage({ platform }: VagrantfileRequest, disk: Disk): string {
   return `libvirt.storage :file, size: "${disk.sizeMib}M", bus: ${bus}, serial: ${serial}, cache: "unsafe"`;
 }
 
-/** Loads Ruby's CGI to escape the console's path: vagrant-libvirt 0.11.2 leaves it unescaped (templates/domain.xml.erb). */
+/**
+ * Loads Ruby's CGI to escape the console's path: vagrant-libvirt 0.11.2 leaves it unescaped
+ * (templates/domain.xml.erb).
+ */
 function xmlPreamble({ options }: VagrantfileRequest): string[] {
   if (options?.consoleDirectory === undefined) return [];
   return ['# The plugin does not escape paths in XML.', 'require "cgi"', ''];
 }
 
 /**
- * Returns the serial cable as raw QEMU arguments, because vagrant-libvirt cannot make a serial port listen. This uses TCP, because
- * libvirt's AppArmor profile allows QEMU neither datagrams nor sockets in the lab's folder. The connecting end reconnects after the other
- * machine has lost power.
+ * Returns the serial cable as raw QEMU arguments, because vagrant-libvirt cannot make a serial port listen.
+ * This uses TCP, because libvirt's AppArmor profile allows QEMU neither datagrams nor sockets in the lab's
+ * folder. The connecting end reconnects after the other machine has lost power.
  */
 function serialCable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   const end = serialCableEnd(lab, topology, node);
@@ -102,7 +109,10 @@ function serialCable({ lab, topology }: VagrantfileRequest, node: Node): string[
   ];
 }
 
-/** Returns Ruby that picks the reconnect option when Vagrant runs, because Vagrant may run on another host, with another QEMU version. */
+/**
+ * Returns Ruby that picks the reconnect option when Vagrant runs, because Vagrant may run on another host,
+ * with another QEMU version.
+ */
 function reconnectOption({ topology }: VagrantfileRequest): string[] {
   if ((topology.serialLines ?? []).length === 0) return [];
   const { renamedIn, before: oldOption, since: newOption } = reconnectEachSecond;

@@ -6,7 +6,10 @@ import type { VagrantfileRequest } from './request.ts';
 import { rubyString } from './ruby.ts';
 import { ipv4Text } from '../../machines/fabric/frame.ts';
 
-/** Ruby expressions for the settings that users choose when Vagrant runs. Only a standalone Vagrantfile has them. */
+/**
+ * Ruby expressions for the settings that users choose when Vagrant runs. Only a standalone Vagrantfile has
+ * them.
+ */
 export interface ChosenHardware {
   memory: string;
   cpus: string;
@@ -23,12 +26,16 @@ export interface Dialect {
   machine(request: VagrantfileRequest, node: Node): string[];
   /** The name of the Ruby variable in the provider's blocks, e.g. `vb`. */
   rubyVarName: string;
-  /** Disks and ports of a machine, inside a provider block. `name` is a Ruby expression for the machine's name. */
+  /**
+   * Disks and ports of a machine, inside a provider block. `name` is a Ruby expression for the machine's
+   * name.
+   */
   devices: (request: VagrantfileRequest, node: Node, name: string) => string[];
 }
 
 /**
- * Returns a node's NICs sorted by name, eth1 first. They must be attached in this order, because a guest numbers NICs as it finds them.
+ * Returns a node's NICs sorted by name, eth1 first. They must be attached in this order, because a guest
+ * numbers NICs as it finds them.
  * @throws UsageError if the numbers have a gap
  */
 export function nicsInOrder(node: Node): Nic[] {
@@ -44,7 +51,10 @@ export function nicsInOrder(node: Node): Nic[] {
   return nics;
 }
 
-/** Returns the address options for `vm.network`. Vagrant leaves a NIC unconfigured if it has no address or will be renamed. */
+/**
+ * Returns the address options for `vm.network`. Vagrant leaves a NIC unconfigured if it has no address or
+ * will be renamed.
+ */
 export function addressOptions(nic: Nic): string {
   if (nic.address === undefined || nic.guestName !== undefined) return 'auto_config: false';
   return `ip: ${rubyString(addressOf(nic.address))}, netmask: ${rubyString(netmaskOf(prefixOf(nic.address)))}`;
@@ -55,7 +65,9 @@ export function netmaskOf(prefix: number): string {
   return ipv4Text(prefix === 0 ? 0 : 0xffffffff << (32 - prefix));
 }
 
-/** Returns memory and processors for all machines if they are the same; otherwise each machine sets its own. */
+/**
+ * Returns memory and processors for all machines if they are the same; otherwise each machine sets its own.
+ */
 export function commonCpusAndRam(topology: Topology, rubyVarName: string, chosen?: ChosenHardware): string[] {
   if (chosen !== undefined)
     return [`${rubyVarName}.memory = ${chosen.memory}`, `${rubyVarName}.cpus = ${chosen.cpus}`];
@@ -76,7 +88,10 @@ function isUniform(topology: Topology): boolean {
   return new Set(sizes).size === 1;
 }
 
-/** Returns the Ruby lines that log a node's console, if requested. The code in `attach` gets the log's path in the variable `console`. */
+/**
+ * Returns the Ruby lines that log a node's console, if requested. The code in `attach` gets the log's path in
+ * the variable `console`.
+ */
 export function serialConsole(request: VagrantfileRequest, node: Node, attach: string): string[] {
   const directory = request.options?.consoleDirectory;
   if (directory === undefined) return [];

@@ -6,14 +6,18 @@ export function machineName(lab: string, node: string): string {
   return safeName(`${lab}-${node}`);
 }
 
-/** What the hypervisor calls a network. The name includes the lab, because labs use the same IP addresses and must not share a network. */
+/**
+ * What the hypervisor calls a network. The name includes the lab, because labs use the same IP addresses and
+ * must not share a network.
+ */
 export function networkName(lab: string, network: string): string {
   return safeName(`${lab}-${network}`);
 }
 
 /**
- * Removes characters that are unsafe in a path or in libvirt's XML, into which vagrant-libvirt writes names unescaped. vagrant-libvirt
- * removes the same characters from domain names (0.11.2, action/set_name_of_domain.rb).
+ * Removes characters that are unsafe in a path or in libvirt's XML, into which vagrant-libvirt writes names
+ * unescaped. vagrant-libvirt removes the same characters from domain names (0.11.2,
+ * action/set_name_of_domain.rb).
  */
 export function safeName(name: string): string {
   return name.replace(/[^A-Za-z0-9._-]/g, '');

@@ -2,9 +2,9 @@ import type { Platform } from '../../machines/platforms/platform.ts';
 import { indented, hashComment, rubyString, rubyStrings } from './ruby.ts';
 
 /**
- * Returns the lines before `Vagrant.configure` that enable the algorithms of an old SSH server. Vagrant uses Net::SSH, which supports the
- * old algorithms but does not offer them. Vagrant has no setting for that, and Net::SSH 7.0.1 ignores KexAlgorithms in an ssh_config
- * file.
+ * Returns the lines before `Vagrant.configure` that enable the algorithms of an old SSH server. Vagrant uses
+ * Net::SSH, which supports the old algorithms but does not offer them. Vagrant has no setting for that, and
+ * Net::SSH 7.0.1 ignores KexAlgorithms in an ssh_config file.
  */
 export function oldSshPreamble({ ssh, title }: Platform): string[] {
   if (ssh === undefined) return [];
@@ -30,7 +30,10 @@ export function oldSshPreamble({ ssh, title }: Platform): string[] {
   ];
 }
 
-/** Returns the lines inside `Vagrant.configure` that enable the old algorithms for the ssh program, which `vagrant ssh` runs. */
+/**
+ * Returns the lines inside `Vagrant.configure` that enable the old algorithms for the ssh program, which
+ * `vagrant ssh` runs.
+ */
 export function oldSshSettings({ ssh }: Platform): string[] {
   if (ssh === undefined) return [];
   // Leave out ssh-dss: OpenSSH 10 no longer supports it, and would reject the whole list.

@@ -17,15 +17,18 @@ export interface VagrantfileRequest {
 
 export interface VagrantfileOptions {
   /**
-   * The hypervisor writes each node's first serial port to `<this folder>/<node>/console.log`. The path is absolute or relative to the
-   * Vagrantfile, and the folders must exist. By default, no console is kept.
+   * The hypervisor writes each node's first serial port to `<this folder>/<node>/console.log`. The path is
+   * absolute or relative to the Vagrantfile, and the folders must exist. By default, no console is kept.
    */
   consoleDirectory?: string;
   /** Vagrant's `boot_timeout`. Emulated machines take minutes to boot. */
   bootTimeoutSeconds?: number;
   /** For libvirt: KVM or emulation (`tcg`). If absent, the Vagrantfile checks for KVM when it runs. */
   accelerator?: 'kvm' | 'tcg';
-  /** If false, libvirt guests can reach only the host. Has no effect on VirtualBox, whose NAT cannot be restricted. Default: true. */
+  /**
+   * If false, libvirt guests can reach only the host. Has no effect on VirtualBox, whose NAT cannot be
+   * restricted. Default: true.
+   */
   internet?: boolean;
   /** Lines of Ruby to append to the `Vagrant.configure` block. */
   lastLines?: readonly string[];

@@ -31,7 +31,10 @@ export function asFolder(draft: Draft): VagrantFolderFile[] {
   return [{ path: 'Vagrantfile', text: `${lines.join('\n')}\n` }, ...filesOf(draft)];
 }
 
-/** Returns everything as a single Vagrantfile. The helper code can come last, because Vagrant runs the `configure` block later. */
+/**
+ * Returns everything as a single Vagrantfile. The helper code can come last, because Vagrant runs the
+ * `configure` block later.
+ */
 export function asOneFile(draft: Draft): string {
   const files = filesOf(draft);
   const libraries = files

@@ -1,6 +1,6 @@
 /**
- * Returns a double-quoted Ruby literal with exactly this text. Quotes, backslashes, interpolations and line breaks are escaped, and so are
- * invisible characters (control and format characters, separators).
+ * Returns a double-quoted Ruby literal with exactly this text. Quotes, backslashes, interpolations and line
+ * breaks are escaped, and so are invisible characters (control and format characters, separators).
  * @throws TypeError for a lone surrogate, which a Ruby string cannot hold
  */
 export function rubyString(value: string): string {
@@ -32,9 +32,9 @@ export function rubyStrings(values: readonly string[]): string {
 }
 
 /**
- * Wraps text into unindented Ruby comment lines. Line breaks become spaces, so the text cannot escape from the comment. Text that Ruby
- * would read as a magic comment (`frozen_string_literal: true` alone on a line, anything between `-*-`; see Ruby's
- * doc/syntax/comments.rdoc) is altered.
+ * Wraps text into unindented Ruby comment lines. Line breaks become spaces, so the text cannot escape from
+ * the comment. Text that Ruby would read as a magic comment (`frozen_string_literal: true` alone on a line,
+ * anything between `-*-`; see Ruby's doc/syntax/comments.rdoc) is altered.
  */
 export function hashComment(text: string, width = 98): string[] {
   const words = text
@@ -55,9 +55,9 @@ const magicPattern =
   /^['":; ]*(?:frozen[_-]string[_-]literal|warn[_-]indent|shareable[_-]constant[_-]value|(?:en)?coding) *[:=]/i;
 
 /**
- * Formats multi-line text as a here-document that Ruby does not interpolate. `opening` ends the current line, and `following` holds the
- * lines after it. Falls back to a string literal if a here-document would not preserve the text exactly (no final newline, carriage
- * returns, invisible characters, every line indented).
+ * Formats multi-line text as a here-document that Ruby does not interpolate. `opening` ends the current line,
+ * and `following` holds the lines after it. Falls back to a string literal if a here-document would not
+ * preserve the text exactly (no final newline, carriage returns, invisible characters, every line indented).
  */
 export function rubyText(text: string): { opening: string; following: string[] } {
   if (!fitsHereDocument(text)) return { opening: rubyString(text), following: [] };

@@ -30,7 +30,10 @@ import { shortHash } from '../../util/ids/short-hash.ts';
 export interface StandaloneCluster {
   plan: (secrets: Secrets) => Plan;
   secretNames: readonly string[];
-  /** Names the cluster's service, mounts and fencing. Undefined for an edition that cannot run, which gets no boot or suspend hooks. */
+  /**
+   * Names the cluster's service, mounts and fencing. Undefined for an edition that cannot run, which gets no
+   * boot or suspend hooks.
+   */
   targets: FaultTargets | undefined;
   /** Values from the command line, e.g. for `memory`. They become the defaults in the Vagrantfile. */
   chosen?: Readonly<Record<string, string | undefined>>;
@@ -41,8 +44,8 @@ export interface StandaloneCluster {
 }
 
 /**
- * Returns a Vagrantfile and the files beside it, with which `vagrant up` builds a cluster without `lab`. They hold no secrets: the
- * Vagrantfile generates those when it runs.
+ * Returns a Vagrantfile and the files beside it, with which `vagrant up` builds a cluster without `lab`. They
+ * hold no secrets: the Vagrantfile generates those when it runs.
  * @throws UsageError for a choice that is invalid for this cluster
  */
 export function standaloneFolder(
@@ -53,7 +56,8 @@ export function standaloneFolder(
   const helper = machines.topology.nodes.find(({ role }) => role === 'helper')?.name;
   if (helper !== undefined)
     throw new UsageError(`a standalone cluster cannot have the helper ${helper}`, 'start it with lab up');
-  // Dummy secrets in the format that plans require. In the finished scripts, they are replaced with {{placeholders}}.
+  // Dummy secrets in the format that plans require. In the finished scripts, they are replaced with
+  // {{placeholders}}.
   const markers = secretNames.map((name) => [name, shortHash(name, 32)] as const);
   const original = withLifeCycle(cluster.plan(Object.fromEntries(markers)), targets);
   const { plan, topology } =

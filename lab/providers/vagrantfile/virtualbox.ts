@@ -62,8 +62,8 @@ function promiscuity(node: Node): string[] {
 }
 
 /**
- * The serial cable is a named pipe on Windows, and otherwise a socket beside the Vagrantfile. If that path exceeds the macOS limit of 103
- * bytes, the socket goes into Vagrant's data folder.
+ * The serial cable is a named pipe on Windows, and otherwise a socket beside the Vagrantfile. If that path
+ * exceeds the macOS limit of 103 bytes, the socket goes into Vagrant's data folder.
  */
 function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   const end = serialCableEnd(lab, topology, node);
@@ -80,7 +80,9 @@ function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** Returns a line that runs `VBoxManage modifyvm` before the machine starts. The values are Ruby expressions. */
+/**
+ * Returns a line that runs `VBoxManage modifyvm` before the machine starts. The values are Ruby expressions.
+ */
 function customize(option: string, ...values: string[]): string {
   return `vb.customize ["modifyvm", :id, ${[rubyString(option), ...values].join(', ')}]`;
 }

@@ -49,7 +49,8 @@ export async function diagnoseVirtualbox(
     const diagnosis = diagnoseVersion(found, stdout, vagrant);
     if (!diagnosis.usable) return diagnosis;
     findVBoxHeadless(found); // Throws if VBoxHeadless is missing.
-    await reconnecting(() => runVBoxManage(found, ['list', 'vms'], timeoutMs)); // Unlike --version, this needs VBoxSVC.
+    // Unlike --version, this needs VBoxSVC.
+    await reconnecting(() => runVBoxManage(found, ['list', 'vms'], timeoutMs));
     return diagnosis;
   } catch (error) {
     const hint = (error instanceof LabError ? error.hint : undefined) ?? 'reinstall VirtualBox';
@@ -84,7 +85,8 @@ export function diagnoseVersion(
       `VBoxManage --version prints no version: ${JSON.stringify(stdout.slice(0, 200))}`,
       'reinstall VirtualBox',
     );
-  // Boxes are made by exporting a machine, which is reported to fail on ARM with older releases (issue 1582 of chef/bento).
+  // Boxes are made by exporting a machine, which is reported to fail on ARM with older releases (issue 1582
+  // of chef/bento).
   if (arch === 'arm64' && !isAtLeast(version.replace(/[^\d.].*/, ''), '7.1.6'))
     return fail(`VirtualBox ${version} is too old; on ARM lab needs 7.1.6 or newer`, 'update VirtualBox');
   const refused = vagrant === undefined ? undefined : versionConflict(version, vagrant);

@@ -58,15 +58,18 @@ function nicNumber({ node }: MachineId, nic: string): number {
 }
 
 /**
- * Reads a machine's execution engine from its VBox.log (HMR3Init in HM.cpp, NEMR3Init in NEMR3.cpp): `virtualbox` for VT-x
- * and AMD-V, `virtualbox-nem` for the host's own hypervisor (e.g. Hyper-V), `virtualbox-interpreted` without hardware
- * virtualisation, `virtualbox-unknown` if the log does not show it.
+ * Reads a machine's execution engine from its VBox.log (HMR3Init in HM.cpp, NEMR3Init in NEMR3.cpp):
+ * `virtualbox` for VT-x and AMD-V, `virtualbox-nem` for the host's own hypervisor (e.g. Hyper-V),
+ * `virtualbox-interpreted` without hardware virtualisation, `virtualbox-unknown` if the log does not show it.
  */
 export function engineOf(log: string): string {
   return engines.find(({ line }) => line.test(log))?.engine ?? 'virtualbox-unknown';
 }
 
-/** Fallback engines are listed first, because the log also mentions the engines that VirtualBox tried before them. */
+/**
+ * Fallback engines are listed first, because the log also mentions the engines that VirtualBox tried before
+ * them.
+ */
 const engines = [
   { engine: 'virtualbox-interpreted', line: /^[\d:.]+ HM: HMR3Init: Falling back on IEM/m },
   { engine: 'virtualbox-nem', line: /^[\d:.]+ NEM: NEMR3Init: (?:Active|Snail|Turtle)/m },

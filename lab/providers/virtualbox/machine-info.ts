@@ -9,7 +9,9 @@ export interface MachineInfo {
   locked: boolean;
   /** Whether the cable of a NIC is plugged in, by VirtualBox's number of the NIC. */
   cables: ReadonlyMap<number, 'on' | 'off'>;
-  /** The machine's end of a serial cable. The `client` end can start only while the `server` end is running. */
+  /**
+   * The machine's end of a serial cable. The `client` end can start only while the `server` end is running.
+   */
   serial: { uart: string; end: string; path: string } | undefined;
   sshPort: number | undefined;
   snapshots: readonly SnapshotInfo[];
@@ -22,9 +24,9 @@ export interface SnapshotInfo {
 }
 
 /**
- * Parses machine-readable output into values by key. A value may be quoted, contain escaped quotes, and span several lines (names and
- * descriptions that users entered). Other lines are ignored. The first value of a key wins, so that text inside a description cannot
- * override a real value.
+ * Parses machine-readable output into values by key. A value may be quoted, contain escaped quotes, and span
+ * several lines (names and descriptions that users entered). Other lines are ignored. The first value of a
+ * key wins, so that text inside a description cannot override a real value.
  */
 export function parseMachineReadable(text: string): Map<string, string> {
   const values = new Map<string, string>();
@@ -51,7 +53,9 @@ function hasUnclosedQuote(value: string): boolean {
   return quotes(first) % 2 === 1 && !last.endsWith('"');
 }
 
-/** @throws HostError for a machine whose files cannot be read; InfrastructureError for output without a state */
+/**
+ * @throws HostError for a machine whose files cannot be read; InfrastructureError for output without a state
+ */
 export function parseMachineInfo(text: string): MachineInfo {
   const values = parseMachineReadable(text);
   const name = values.get('name') ?? '';
@@ -93,7 +97,9 @@ function serialEndOf(values: ReadonlyMap<string, string>): MachineInfo['serial']
   return path === undefined ? undefined : { uart, end, path: path.replace(/^\\\./, '\\$&') };
 }
 
-/** Snapshots are a tree: SnapshotName, SnapshotName-1, SnapshotName-1-1, each with its UUID and description. */
+/**
+ * Snapshots are a tree: SnapshotName, SnapshotName-1, SnapshotName-1-1, each with its UUID and description.
+ */
 function snapshotsOf(values: ReadonlyMap<string, string>): SnapshotInfo[] {
   return [...values].flatMap(([key, uuid]) => {
     const branch = /^SnapshotUUID((?:-\d+)*)$/.exec(key)?.[1];
@@ -105,7 +111,10 @@ function snapshotsOf(values: ReadonlyMap<string, string>): SnapshotInfo[] {
 
 export type SettledState = 'running' | 'paused' | 'off' | 'saved';
 
-/** Maps VirtualBox's states (machineStateToName in VBoxManageInfo.cpp) to lab's, except transitional ones like `starting`. */
+/**
+ * Maps VirtualBox's states (machineStateToName in VBoxManageInfo.cpp) to lab's, except transitional ones like
+ * `starting`.
+ */
 const settled: ReadonlyMap<string, SettledState> = new Map([
   ['running', 'running'],
   ['livesnapshotting', 'running'],
@@ -120,7 +129,10 @@ const settled: ReadonlyMap<string, SettledState> = new Map([
   ['aborted-saved', 'saved'],
 ]);
 
-/** @returns undefined for a transitional state, and for `gurumeditation`, in which a machine hangs until its power is cut */
+/**
+ * @returns undefined for a transitional state, and for `gurumeditation`, in which a machine hangs until its
+ *   power is cut
+ */
 export function settledState(vboxState: string): SettledState | undefined {
   return settled.get(vboxState);
 }

@@ -5,7 +5,10 @@ import { parseMachineInfo, settledState, type MachineInfo, type SettledState } f
 import { VBoxManageRefusal } from './refusal.ts';
 import type { VirtualBoxTools } from './tools.ts';
 
-/** How long to wait for a transitional state (starting, saving, restoring) to end. Loading a lot of memory is slow. */
+/**
+ * How long to wait for a transitional state (starting, saving, restoring) to end. Loading a lot of memory is
+ * slow.
+ */
 const settleTimeoutMs = 120_000;
 const startTimeoutMs = 180_000;
 /** A lock held by an exiting process or by another command is usually released within a second. */
@@ -30,8 +33,9 @@ export async function requireInfo(tools: VirtualBoxTools, id: string): Promise<M
 }
 
 /**
- * Repeats a command for up to `unlockTimeoutMs` while VirtualBox is busy; with 'locked', also while another process holds the
- * machine's session lock. Polling first would not be enough, because VirtualBox reports the lock as free slightly too early.
+ * Repeats a command for up to `unlockTimeoutMs` while VirtualBox is busy; with 'locked', also while another
+ * process holds the machine's session lock. Polling first would not be enough, because VirtualBox reports the
+ * lock as free slightly too early.
  */
 export async function retryWhileRefused<T>(
   temporaryReason: 'busy' | 'locked',
@@ -71,7 +75,10 @@ function isSettled(info: MachineInfo | undefined): boolean {
   return info === undefined || info.state === 'gurumeditation' || settledState(info.state) !== undefined;
 }
 
-/** Cuts the power and waits until no process uses the machine; discards saved memory. Does nothing if it is off or missing. */
+/**
+ * Cuts the power and waits until no process uses the machine; discards saved memory. Does nothing if it is
+ * off or missing.
+ */
 export async function powerOff(tools: VirtualBoxTools, id: string): Promise<void> {
   const info = await waitForInfo(tools, id, 'ready to power off', isSettled);
   if (info === undefined) return;
@@ -84,7 +91,9 @@ export async function powerOff(tools: VirtualBoxTools, id: string): Promise<void
   await waitForInfo(tools, id, 'powered off', isOffOrMissing);
 }
 
-/** Starts a machine that is off, continues a saved machine from its saved state, or resumes a paused machine. */
+/**
+ * Starts a machine that is off, continues a saved machine from its saved state, or resumes a paused machine.
+ */
 export async function powerOn(tools: VirtualBoxTools, id: string): Promise<void> {
   const state = await stateOf(tools, id);
   if (state === 'paused') return resume(tools, id);
@@ -94,7 +103,10 @@ export async function powerOn(tools: VirtualBoxTools, id: string): Promise<void>
   if (state !== 'running' && serial?.end === 'server') await reconnectSerialClient(tools, serial.path);
 }
 
-/** VirtualBox connects the client end of a serial cable only once, so the line would stay dead after a power cut of the server end. */
+/**
+ * VirtualBox connects the client end of a serial cable only once, so the line would stay dead after a power
+ * cut of the server end.
+ */
 async function reconnectSerialClient(tools: VirtualBoxTools, path: string): Promise<void> {
   for (const [, id = ''] of (await tools.manage(['list', 'runningvms'])).matchAll(/\{([\w-]+)\}\r?$/gm)) {
     const { serial } = (await infoOf(tools, id)) ?? {};
@@ -126,7 +138,10 @@ export async function waitForState(
   return await waitForInfo(tools, id, wanted, (info) => settledState(info?.state ?? '') === wanted, signal);
 }
 
-/** Polls a machine until `isDone`. @throws TimeoutError with the last state seen; a VBoxManage error ends the wait at once */
+/**
+ * Polls a machine until `isDone`.
+ * @throws TimeoutError with the last state seen; a VBoxManage error ends the wait at once
+ */
 async function waitForInfo(
   tools: VirtualBoxTools,
   id: string,
@@ -153,7 +168,10 @@ async function waitForInfo(
   return seen;
 }
 
-/** Runs a command. VirtualBox refuses it if the machine has already reached the wanted state, and that refusal is ignored. */
+/**
+ * Runs a command. VirtualBox refuses it if the machine has already reached the wanted state, and that refusal
+ * is ignored.
+ */
 async function changeState(
   tools: VirtualBoxTools,
   id: string,

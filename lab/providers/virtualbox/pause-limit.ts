@@ -1,8 +1,8 @@
 import { InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts';
 
 /**
- * Time limit for pausing or resuming all machines, because a running server would declare a paused peer dead. About 200 ms is
- * usual on Linux, but while other programs use VirtualBox, one command can take ten seconds.
+ * Time limit for pausing or resuming all machines, because a running server would declare a paused peer dead.
+ * About 200 ms is usual on Linux, but while other programs use VirtualBox, one command can take ten seconds.
  */
 export const defaultPauseLimitMs = 1000;
 /** If pausing or resuming exceeds the limit this many times in a row, lab gives up. */

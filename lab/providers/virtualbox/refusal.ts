@@ -2,7 +2,10 @@ import pRetry from 'p-retry';
 import { HostError, InfrastructureError, type LabError } from '../../util/errors.ts';
 import { kvmHint, moduleHint } from '../../machines/host/candidates.ts';
 
-/** VBoxManage ended with an error. `what` classifies the error, so that lab can react to it; unknown messages are `other`. */
+/**
+ * VBoxManage ended with an error. `what` classifies the error, so that lab can react to it; unknown messages
+ * are `other`.
+ */
 export class VBoxManageRefusal extends InfrastructureError {
   readonly what: Refused;
 
@@ -96,7 +99,10 @@ export function refusalOf(command: string, stderr: string, status: number | unde
   return new VBoxManageRefusal(found?.what ?? 'other', message, found?.hint);
 }
 
-/** Retries a command that could not connect to VBoxSVC. That is always safe, because the command has done nothing yet. */
+/**
+ * Retries a command that could not connect to VBoxSVC. That is always safe, because the command has done
+ * nothing yet.
+ */
 export async function reconnecting<T>(command: () => Promise<T>): Promise<T> {
   return await pRetry(command, {
     retries: 3,

@@ -1,7 +1,10 @@
 import { isAtLeast } from '../../machines/host/programs.ts';
 import type { Warning } from '../../machines/host/candidates.ts';
 
-/** The first release of Vagrant that accepts each series of VirtualBox, according to Vagrant's CHANGELOG.md. It refuses any other series. */
+/**
+ * The first release of Vagrant that accepts each series of VirtualBox, according to Vagrant's CHANGELOG.md.
+ * It refuses any other series.
+ */
 export const acceptedSeries = [
   { series: '6.1', firstVagrant: '2.2.7' }, // GH-11250
   { series: '7.0', firstVagrant: '2.3.2' }, // GH-12947
@@ -25,7 +28,8 @@ export function versionConflict(virtualbox: string, vagrant: string): Warning | 
       why: `VirtualBox ${series} is too old; lab needs ${oldest} or newer`,
       hint: `install VirtualBox ${newest?.series ?? oldest}`,
     };
-  // If the series is not in the table, accept any Vagrant that supports the table's newest series: it may support this one too.
+  // If the series is not in the table, accept any Vagrant that supports the table's newest series: it may
+  // support this one too.
   const needed = (known ?? acceptedSeries.at(-1))?.firstVagrant;
   if (needed !== undefined && isAtLeast(vagrant, needed)) return undefined;
   const wanted = known === undefined ? 'the newest Vagrant' : `Vagrant ${known.firstVagrant} or newer`;

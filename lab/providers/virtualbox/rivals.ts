@@ -6,7 +6,10 @@ import { runProgram } from '../../util/programs/run-program.ts';
 
 /** Other hypervisors that keep VirtualBox from working, although it is installed correctly. */
 export interface Rivals {
-  /** The KVM module, if it claimed the CPU's virtualisation extensions when it was loaded. That is the default since Linux 6.12. */
+  /**
+   * The KVM module, if it claimed the CPU's virtualisation extensions when it was loaded. That is the default
+   * since Linux 6.12.
+   */
   kvmModule?: string | undefined;
   hasHyperV?: boolean;
   isWsl?: boolean;
@@ -24,7 +27,10 @@ export async function findRivals(modules = '/sys/module'): Promise<Rivals> {
   return { kvmModule: atLoad?.trim() === 'Y' ? loaded : undefined, isWsl: /microsoft/i.test(release()) };
 }
 
-/** Sources: issues 81, 188 (KVM) and 350, 837 (Hyper-V) of VirtualBox/virtualbox; issue 11716 of hashicorp/vagrant (WSL). */
+/**
+ * Sources: issues 81, 188 (KVM) and 350, 837 (Hyper-V) of VirtualBox/virtualbox; issue 11716 of
+ * hashicorp/vagrant (WSL).
+ */
 export function warningOf({ kvmModule, hasHyperV, isWsl }: Rivals): Warning | undefined {
   if (isWsl === true)
     return {

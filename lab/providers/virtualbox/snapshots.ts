@@ -17,8 +17,9 @@ import type { VirtualBoxTools } from './tools.ts';
 import { awaitAll } from '../../util/concurrent.ts';
 
 /**
- * In VirtualBox, several snapshots can have the same name. So the snapshots that are taken together get a common id, the "moment", in their
- * descriptions. Machines are restored only to a moment for which all of them have a snapshot.
+ * In VirtualBox, several snapshots can have the same name. So the snapshots that are taken together get a
+ * common id, the "moment", in their descriptions. Machines are restored only to a moment for which all of
+ * them have a snapshot.
  */
 const momentMark = 'lab moment ';
 
@@ -26,8 +27,8 @@ const momentMark = 'lab moment ';
 const stateTimeoutMs = 600_000;
 
 /**
- * Pauses all machines, saves their memory and disks, and resumes those that were running, also after an error.
- * Older snapshots of this name are removed once the new ones exist.
+ * Pauses all machines, saves their memory and disks, and resumes those that were running, also after an
+ * error. Older snapshots of this name are removed once the new ones exist.
  * @throws InfrastructureError when a machine is off
  */
 export async function takeSnapshot(
@@ -62,8 +63,8 @@ export async function takeSnapshot(
 }
 
 /**
- * Restores all machines: cuts their power, restores disks and memory, starts them paused (those at the client end of a serial line
- * last), and resumes them together. If one machine fails, all are powered off.
+ * Restores all machines: cuts their power, restores disks and memory, starts them paused (those at the client
+ * end of a serial line last), and resumes them together. If one machine fails, all are powered off.
  */
 export async function restoreSnapshot(
   tools: VirtualBoxTools,
@@ -85,7 +86,10 @@ export async function restoreSnapshot(
   if (apartMs > limitMs) throw new TooSlowError('resume', apartMs, limitMs);
 }
 
-/** Makes one attempt of `restoreSnapshot`. @returns how long it took to resume all machines, in milliseconds */
+/**
+ * Makes one attempt of `restoreSnapshot`.
+ * @returns how long it took to resume all machines, in milliseconds
+ */
 async function restoreOnce(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],
@@ -169,8 +173,8 @@ async function take(tools: VirtualBoxTools, id: string, name: string, moment: st
 }
 
 /**
- * Deletes the snapshots with this name that `picked` selects. VirtualBox cannot delete a snapshot with several children, so such a snapshot
- * is renamed instead.
+ * Deletes the snapshots with this name that `picked` selects. VirtualBox cannot delete a snapshot with
+ * several children, so such a snapshot is renamed instead.
  */
 async function discard(
   tools: VirtualBoxTools,
@@ -193,7 +197,10 @@ async function discard(
   }
 }
 
-/** Finds the newest moment for which all machines have a snapshot, and returns the UUID of each machine's snapshot. */
+/**
+ * Finds the newest moment for which all machines have a snapshot, and returns the UUID of each machine's
+ * snapshot.
+ */
 export async function commonSnapshots(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],

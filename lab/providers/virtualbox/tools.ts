@@ -17,8 +17,8 @@ export interface VirtualBoxTools {
    */
   manage(args: readonly string[], timeoutMs?: number): Promise<string>;
   /**
-   * Starts a machine paused, which VBoxManage startvm cannot do. Returns once its process has started; if that process ends, `failed`
-   * resolves with its output.
+   * Starts a machine paused, which VBoxManage startvm cannot do. Returns once its process has started; if
+   * that process ends, `failed` resolves with its output.
    */
   startPaused(id: string): Promise<StartingMachine>;
   /** @throws HostError if the program for `startPaused` is missing */
@@ -35,7 +35,10 @@ export interface StartingMachine {
 /** Most commands answer within 0.1 s; the first command takes a few seconds, because it starts VBoxSVC. */
 const commandTimeoutMs = 60_000;
 
-/** Wraps the installed VirtualBox. VBoxManage is located on first use, so this call works even if it is missing. */
+/**
+ * Wraps the installed VirtualBox. VBoxManage is located on first use, so this call works even if it is
+ * missing.
+ */
 export function installedTools(env: NodeJS.ProcessEnv): VirtualBoxTools {
   let found: string | undefined;
   const program = (): string => {
@@ -48,7 +51,8 @@ export function installedTools(env: NodeJS.ProcessEnv): VirtualBoxTools {
   return {
     nowMs: () => performance.now(),
     manage: async (args, timeoutMs = commandTimeoutMs) => {
-      // Commands run one at a time. If several start at once, one of them sometimes takes ten seconds to reach VBoxSVC.
+      // Commands run one at a time. If several start at once, one of them sometimes takes ten seconds to
+      // reach VBoxSVC.
       const running = previousCommand.then(() =>
         reconnecting(() => runVBoxManage(program(), args, timeoutMs)),
       );
@@ -105,7 +109,8 @@ export async function runVBoxManage(
   timeoutMs: number,
 ): Promise<string> {
   const result = await runProgram(program, args, { timeoutMs, env: englishLocale });
-  // Check stderr too, because some commands fail with exit status 0: discardstate, or modifyvm with a nonexistent NIC.
+  // Check stderr too, because some commands fail with exit status 0: discardstate, or modifyvm with a
+  // nonexistent NIC.
   if (result.succeeded && !/^VBoxManage(?:\.exe)?: error: /m.test(result.stderr)) return result.stdout;
   const command = `VBoxManage ${args.join(' ')}`;
   if (result.timedOut)
@@ -119,8 +124,8 @@ export async function runVBoxManage(
 }
 
 /**
- * Starts a machine paused (see VBoxHeadless(1)). The process is detached, because a signal to lab's process group would otherwise
- * make VBoxHeadless save the machine and exit.
+ * Starts a machine paused (see VBoxHeadless(1)). The process is detached, because a signal to lab's process
+ * group would otherwise make VBoxHeadless save the machine and exit.
  */
 async function spawnHeadless(program: string, id: string): Promise<StartingMachine> {
   const child = spawn(program, ['--startvm', id, '--start-paused'], {
@@ -156,7 +161,10 @@ async function spawnHeadless(program: string, id: string): Promise<StartingMachi
   };
 }
 
-/** Returns the version (the last line, e.g. `7.0.20r163906`) and any warning that VirtualBox's wrapper script printed on stdout before it. */
+/**
+ * Returns the version (the last line, e.g. `7.0.20r163906`) and any warning that VirtualBox's wrapper script
+ * printed on stdout before it.
+ */
 export function parseVersion(stdout: string): { version: string | undefined; warning: string | undefined } {
   const lines = stdout
     .split(/\r?\n/)

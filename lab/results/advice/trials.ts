@@ -1,6 +1,9 @@
 import type { Tuning } from './tuning.ts';
 
-/** The measured effect of a piece of advice: five runs in virtual time without the change, and the same five with it. */
+/**
+ * The measured effect of a piece of advice: five runs in virtual time without the change, and the same five
+ * with it.
+ */
 export interface Trial extends Pick<Tuning, 'setting' | 'set'> {
   stack: string;
   /** A built-in scenario, or a file in bench/advice. */

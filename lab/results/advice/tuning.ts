@@ -15,7 +15,10 @@ export interface Tuning extends Pick<Advice, 'risk' | 'source'> {
 
 /** A change that makes the cluster declare a silent server dead sooner. */
 export interface Detection extends Tuning {
-  /** The shortest and longest detection time with the new value. The time varies with how recent the last heartbeat was. */
+  /**
+   * The shortest and longest detection time with the new value. The time varies with how recent the last
+   * heartbeat was.
+   */
   leastSeconds: number;
   mostSeconds: number;
   /** The longest detection time with the present value. */
@@ -33,10 +36,16 @@ const minDeadtime = 4;
 const detectionLagSeconds = 1;
 /** The default of Corosync before release 3.1. */
 const minTokenMs = 1000;
-/** After the token timeout, Corosync waits for `consensus`, which defaults to this multiple of `token` (corosync.conf(5)). */
+/**
+ * After the token timeout, Corosync waits for `consensus`, which defaults to this multiple of `token`
+ * (corosync.conf(5)).
+ */
 const consensusPerToken = 1.2;
 const detectionPerToken = 1 + consensusPerToken;
-/** Corosync resends the token every `token` / 4.2, where 4.2 is token_retransmits_before_loss_const + 0.2 (exec/totemconfig.c). */
+/**
+ * Corosync resends the token every `token` / 4.2, where 4.2 is token_retransmits_before_loss_const + 0.2
+ * (exec/totemconfig.c).
+ */
 const sendsPerToken = 4.2;
 
 export const consensusMs = (tokenMs: number): number => Math.round(consensusPerToken * tokenMs);
@@ -44,10 +53,14 @@ export const tokenRetransmitMs = (tokenMs: number): number => Math.floor(tokenMs
 
 const detectionReason = 'no server took over until the lost server was declared dead';
 
-/** Returns the shorter detection times that the settings allow, least risky first; empty if detection is already fast. */
+/**
+ * Returns the shorter detection times that the settings allow, least risky first; empty if detection is
+ * already fast.
+ */
 export function shorterDetections(settings: Settings): Detection[] {
   const { deadtime, token } = settings;
-  // A twin's settings show that it has a fence device, but not whether fencing works. So the warning for a twin names both outcomes.
+  // A twin's settings show that it has a fence device, but not whether fencing works. So the warning for a
+  // twin names both outcomes.
   const mayFence = Object.keys(settings).some((name) => /^(?:fence|sbd)\./.test(name));
   const consequence =
     settings['fencing'] === 'host'
@@ -133,7 +146,10 @@ export function newerNfs(settings: Settings): Tuning | undefined {
   };
 }
 
-/** Advises starting the address after the export; undefined if the export is already there by the time clients can connect. */
+/**
+ * Advises starting the address after the export; undefined if the export is already there by the time clients
+ * can connect.
+ */
 export function addressLast(settings: Settings): Tuning | undefined {
   if (settings['order'] !== 'article' || settings['nfsserver'] === 'cloned' || settings['portblock'] === true)
     return undefined;
@@ -176,8 +192,9 @@ export function timeoTuning(
 }
 
 /**
- * Returns after how many seconds a client retransmits a request, up to `untilSeconds`. Each pause is one timeo longer than the
- * last, until the major timeout after (retrans + 1) × timeo. Then a hard mount starts over and a soft mount gives up (net/sunrpc/xprt.c).
+ * Returns after how many seconds a client retransmits a request, up to `untilSeconds`. Each pause is one
+ * timeo longer than the last, until the major timeout after (retrans + 1) × timeo. Then a hard mount starts
+ * over and a soft mount gives up (net/sunrpc/xprt.c).
  */
 function retransmissionTimes(
   options: readonly string[],

@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { Samples } from './stall.ts';
 
-/** A failed call. A call is one execution of the user's client command, or one operation of a built-in load. */
+/**
+ * A failed call. A call is one execution of the user's client command, or one operation of a built-in load.
+ */
 const FailedCall = z.strictObject({
   /** Its number, from 0. */
   call: z.int().nonnegative(),
@@ -14,7 +16,10 @@ const FailedCall = z.strictObject({
 });
 export type FailedCall = z.infer<typeof FailedCall>;
 
-/** The calls that one application made on one client: the user's own command (`own`) or a built-in load (`files`, `stream`). */
+/**
+ * The calls that one application made on one client: the user's own command (`own`) or a built-in load
+ * (`files`, `stream`).
+ */
 export const Application = z.strictObject({
   kind: z.enum(['own', 'files', 'stream']),
   client: z.string(),
@@ -27,7 +32,10 @@ export const Application = z.strictObject({
   unfinished: FailedCall.optional(),
   /** When the application restarted after a boot of the client. */
   restartsMs: z.array(z.number()).optional(),
-  /** Whether a call succeeded again after the scenario. Absent if the test setup failed, or the client was down. */
+  /**
+   * Whether a call succeeded again after the scenario. Absent if the test setup failed, or the client was
+   * down.
+   */
   isBack: z.boolean().optional(),
   stoppedMs: z.number(),
   /** The result of `client.verify`: true if it passed, false if it did not start, or else the failed call. */
@@ -47,7 +55,10 @@ export function callInWords({ error, output }: FailedCall): string {
   return tail === '' ? how : `${how}: "${tail.length > 160 ? `…${tail.slice(-160)}` : tail}"`;
 }
 
-/** Returns the longest time without a successful call, after the first success. Gaps in which the client rebooted are ignored. */
+/**
+ * Returns the longest time without a successful call, after the first success. Gaps in which the client
+ * rebooted are ignored.
+ */
 export function longestGapMs(application: Application): number {
   const { samples, restartsMs = [], isBack, stoppedMs, unfinished } = application;
   const ends = [
@@ -63,8 +74,10 @@ export function longestGapMs(application: Application): number {
 }
 
 /**
- * Returns the bytes per second of a load in a period. Ignores calls that were started early so that a fault would hit them mid-write.
- * @param isSteady if true, measure from the first to the last call in the period, which is more exact when there are few calls
+ * Returns the bytes per second of a load in a period. Ignores calls that were started early so that a fault
+ * would hit them mid-write.
+ * @param isSteady if true, measure from the first to the last call in the period, which is more exact when
+ *   there are few calls
  */
 export function throughputOf(
   { samples: { dueMs, startMs, endMs, error }, bytes = 0 }: Application,

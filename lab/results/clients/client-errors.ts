@@ -1,6 +1,9 @@
 import type { ClientResult, NfsLock } from '../record.ts';
 
-/** Errors that a web or database client normally gets while the server is down. They count as part of the outage, not as harmful. */
+/**
+ * Errors that a web or database client normally gets while the server is down. They count as part of the
+ * outage, not as harmful.
+ */
 const outageErrors = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE)$/;
 
 interface Circumstances {
@@ -11,8 +14,9 @@ interface Circumstances {
 }
 
 /**
- * Filters out expected errors. ENOSPC is expected if the disk was full. `outageErrors` are expected too, except on a file system
- * or block device: those should block during an outage, because few programs survive an I/O error.
+ * Filters out expected errors. ENOSPC is expected if the disk was full. `outageErrors` are expected too,
+ * except on a file system or block device: those should block during an outage, because few programs survive
+ * an I/O error.
  */
 export function harmfulErrors(
   errors: ClientResult['errors'],
@@ -22,7 +26,8 @@ export function harmfulErrors(
     workload === undefined
       ? lock !== null && lock !== 'none'
       : ['nfs-append', 'smb-append', 'block-append'].includes(workload);
-  // For the HTTP writer, EBADMSG means that it read back wrong data. Clients that only fetch a page use it for the status 5xx.
+  // For the HTTP writer, EBADMSG means that it read back wrong data. Clients that only fetch a page use it
+  // for the status 5xx.
   const isOutage = (name: string) => (name === 'EBADMSG' ? workload !== 'http-put' : outageErrors.test(name));
   return Object.fromEntries(
     Object.entries(errors).filter(

@@ -1,7 +1,10 @@
 import type { Phase } from '../record.ts';
 import type { TimelineEvent } from '../events/timeline.ts';
 
-/** Descriptions of the timers that can make an NFS client retry. Reports show one next to the `reconnect` phase. */
+/**
+ * Descriptions of the timers that can make an NFS client retry. Reports show one next to the `reconnect`
+ * phase.
+ */
 export const clientTimers = {
   backOff: 'the back-off of TCP',
   retransmission: 'the back-off of TCP; portblock would avoid it',
@@ -15,14 +18,20 @@ export const clientTimers = {
 /** What ends the phase `reconnect` when portblock is used. */
 export const resetByServer = 'the new server, which resets the TCP connections of the clients';
 
-/** Returns true if the phase was ended by one of the client's own timers, rather than by the return of the service. */
+/**
+ * Returns true if the phase was ended by one of the client's own timers, rather than by the return of the
+ * service.
+ */
 export const isClientTimer = ({ timer }: Partial<Phase> = {}): boolean =>
   timer === 'retry' || timer === 'timeo';
 
 /** Events that show a client trying to reach the service. */
 export const retryKinds = new Set(['retransmission', 'request-unanswered', 'connection-attempt']);
 
-/** Returns the retries of a client. They include each FIN that it sends again, because the server has not acknowledged it. */
+/**
+ * Returns the retries of a client. They include each FIN that it sends again, because the server has not
+ * acknowledged it.
+ */
 export function retriesBy(client: string | null, events: readonly TimelineEvent[]): TimelineEvent[] {
   const closingPorts = new Set<string | undefined>();
   return events.filter(({ kind, node, text }) => {

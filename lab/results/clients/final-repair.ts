@@ -12,14 +12,17 @@ export const blockedMs = 10_000;
 /** A report asks for the stalls of one record many times. */
 const cache = new WeakMap<RunRecord, Gap[]>();
 
-/** Returns when the steps ended, which is marked by an event with the label (`shows`) `rest`; undefined if there is none. */
+/**
+ * Returns when the steps ended, which is marked by an event with the label (`shows`) `rest`; undefined if
+ * there is none.
+ */
 export function stepsEndedMs({ events }: Pick<RunRecord, 'events'>): number | undefined {
   return events.find(({ shows }) => shows === 'rest')?.atMs;
 }
 
 /**
- * Returns when lab stepped in: when it first repaired something after the scenario's last step, or after a scenario that ended early.
- * Undefined if it repaired nothing.
+ * Returns when lab stepped in: when it first repaired something after the scenario's last step, or after a
+ * scenario that ended early. Undefined if it repaired nothing.
  */
 export function finalRepairMs(record: RunRecord): number | undefined {
   const { events, faults } = record;
@@ -33,7 +36,10 @@ export function finalRepairMs(record: RunRecord): number | undefined {
   return faults.some(({ healedMs }) => healedMs !== null && healedMs >= abortedMs) ? abortedMs : undefined;
 }
 
-/** Returns the stalls that had lasted for a while when lab stepped in, each cut off at that moment. The longest comes first. */
+/**
+ * Returns the stalls that had lasted for a while when lab stepped in, each cut off at that moment. The
+ * longest comes first.
+ */
 export function stallsUntilRepair(record: RunRecord): Gap[] {
   const stalls = cache.get(record) ?? findStallsUntilRepair(record);
   cache.set(record, stalls);
@@ -66,8 +72,8 @@ export function secondsUntilRepair(
 }
 
 /**
- * Returns the record with each stall cut off where lab stepped in, and marked as open. Use it to show the lengths of stalls, because
- * the rest of such a stall says nothing about the cluster. The phases are not cut.
+ * Returns the record with each stall cut off where lab stepped in, and marked as open. Use it to show the
+ * lengths of stalls, because the rest of such a stall says nothing about the cluster. The phases are not cut.
  */
 export function withStallsUntilRepair(record: RunRecord): RunRecord {
   if (stallsUntilRepair(record).length === 0) return record;
@@ -84,7 +90,9 @@ export function withStallsUntilRepair(record: RunRecord): RunRecord {
   return { ...record, windows };
 }
 
-/** Returns the event that follows the last step of a scenario in YAML, or with which any scenario ended early. */
+/**
+ * Returns the event that follows the last step of a scenario in YAML, or with which any scenario ended early.
+ */
 function endOfScenario({ windows, events }: RunRecord): TimelineEvent | undefined {
   const isFromSteps = windows[0]?.name === faultsWindow && windows[1]?.name === repairWindow;
   return events.find(
@@ -98,7 +106,9 @@ function isRepair({ source, kind, shows }: TimelineEvent): boolean {
   return kind === 'fault-lifted' || kind === 'powered-on' || kind === 'order';
 }
 
-/** A command is recorded when it has ended, which may be after its effect. It began with the step before it. */
+/**
+ * A command is recorded when it has ended, which may be after its effect. It began with the step before it.
+ */
 function begunMsOf(repair: TimelineEvent, events: readonly TimelineEvent[]): number {
   if (repair.kind !== 'order') return repair.atMs;
   return events.findLast(({ kind, atMs }) => kind === 'step' && atMs <= repair.atMs)?.atMs ?? repair.atMs;

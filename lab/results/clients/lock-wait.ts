@@ -14,11 +14,17 @@ export interface LockWait extends Period {
   phases: Phase[];
 }
 
-/** Returns true if a client uses NFS, but locks were not tested, because `lab` tests them only for the main service. */
+/**
+ * Returns true if a client uses NFS, but locks were not tested, because `lab` tests them only for the main
+ * service.
+ */
 export const hasUntestedLocks = ({ locks, clients }: Pick<RunRecord, 'locks' | 'clients'>): boolean =>
   locks?.outcome === 'none' && clients.some(({ workload }) => workload === 'nfs-append');
 
-/** An answer may take this long on a slow emulated machine. A slower answer counts as a wait, and so does any error. */
+/**
+ * An answer may take this long on a slow emulated machine. A slower answer counts as a wait, and so does any
+ * error.
+ */
 const maxNormalReplyMs = 2000;
 /** The longest pause between lock requests: clients retry after 5 s (NFSv3) to 15 s (NFSv4). */
 const nextAttemptMs = 15_000;
@@ -35,7 +41,10 @@ interface Downtime {
   reconnectedMs: number;
 }
 
-/** Returns the longest time in which a client asked for a lock and got no answer; undefined if every answer was prompt. */
+/**
+ * Returns the longest time in which a client asked for a lock and got no answer; undefined if every answer
+ * was prompt.
+ */
 export function longestLockWait(
   record: Pick<RunRecord, 'locks' | 'windows' | 'settings' | 'events'>,
 ): LockWait | undefined {
@@ -67,7 +76,10 @@ function unansweredPeriods({ locks, windows }: Pick<RunRecord, 'locks' | 'window
   return periods;
 }
 
-/** Returns when a lock wait began. Locks are only requested every 5 s, so the start of an ongoing write stall is used if earlier. */
+/**
+ * Returns when a lock wait began. Locks are only requested every 5 s, so the start of an ongoing write stall
+ * is used if earlier.
+ */
 function waitStartMs(askedMs: number, answeredMs: number, windows: readonly Window[]): number {
   const stalled = windows
     .flatMap(({ stalls }) => stalls)
@@ -84,7 +96,8 @@ function downtimesIn(windows: readonly Window[]): Downtime[] {
     const governed = serverPhases.filter(({ governedBy }) => governedBy !== undefined);
     const governing = highest(governed, ({ seconds }) => seconds ?? 0);
     const restarted = phases.some(({ name }) => ['serve', 'start', 'restart', 'export'].includes(name));
-    // If NFS was not restarted, extend the downtime until the client reconnects: lock requests wait for that, as writes do.
+    // If NFS was not restarted, extend the downtime until the client reconnects: lock requests wait for that,
+    // as writes do.
     const reconnectedMs = Math.max(toMs, phases.findLast(({ name }) => name === 'reconnect')?.endMs ?? 0);
     const governedBy = governing?.governedBy;
     return [{ fromMs, toMs: restarted ? toMs : reconnectedMs, governedBy, restarted, reconnectedMs }];
@@ -164,8 +177,9 @@ function gracePhaseName(isRepeated: boolean, isCutShort: boolean): PhaseName {
 }
 
 /**
- * Returns from when the grace period cannot be what a client waits for. A request that it delays does not fail with ESTALE. For
- * NFSv4, the kernel also reports its end; that of lockd, which serves NFSv3, is not reported.
+ * Returns from when the grace period cannot be what a client waits for. A request that it delays does not
+ * fail with ESTALE. For NFSv4, the kernel also reports its end; that of lockd, which serves NFSv3, is not
+ * reported.
  */
 function graceRuledOutMs(
   fromMs: number,

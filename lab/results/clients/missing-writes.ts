@@ -11,7 +11,10 @@ export function rangesOf(numbers: readonly number[]): [number, number][] {
   return ranges;
 }
 
-/** Returns the numbers of the lost and damaged writes, e.g. `7, 29 to 53`. Older records have only the first few. */
+/**
+ * Returns the numbers of the lost and damaged writes, e.g. `7, 29 to 53`. Older records have only the first
+ * few.
+ */
 export function listMissingWrites({ missing, examples, lost, damaged }: ReadBack, maxRanges: number): string {
   const all = missing?.map(([from, to]) => (from === to ? String(from) : `${from} to ${to}`)) ?? examples;
   const isComplete = all.length <= maxRanges && (missing !== undefined || all.length === lost + damaged);
@@ -21,7 +24,9 @@ export function listMissingWrites({ missing, examples, lost, damaged }: ReadBack
 /** Returns the value of `ReadBack.reader` for a client. */
 export const clientReader = (name: string): string => `client ${name}`;
 
-/** Returns the read-backs that count: all except those by the writer's own client or from an outdated replica. */
+/**
+ * Returns the read-backs that count: all except those by the writer's own client or from an outdated replica.
+ */
 export function independentReads({ name, readBacks }: ClientResult): ReadBack[] {
   return readBacks.filter(
     ({ reader, cutOff: isOutdated }) => reader !== clientReader(name) && isOutdated !== true,
@@ -50,7 +55,10 @@ export function replicaWithLostWrites(clients: readonly ClientResult[]): string 
   return new Set(holders).size === 1 ? holders[0]?.replace('replica ', '') : undefined;
 }
 
-/** Returns why a loss of this client's acknowledged writes may have gone undetected; undefined if all were checked. */
+/**
+ * Returns why a loss of this client's acknowledged writes may have gone undetected; undefined if all were
+ * checked.
+ */
 export function whyUnchecked(client: ClientResult): string | undefined {
   const writes = `${client.acknowledged} acknowledged writes of ${client.name}`;
   const reads = independentReads(client);

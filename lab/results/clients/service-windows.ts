@@ -2,7 +2,10 @@ import { groupBy } from '../../util/group-by.ts';
 import { highest } from '../figures.ts';
 import type { RunRecord, Window } from '../record.ts';
 
-/** Returns the windows of a run, whose figures describe the main service, followed by a copy of each for every other service. */
+/**
+ * Returns the windows of a run, whose figures describe the main service, followed by a copy of each for every
+ * other service.
+ */
 export function windowsOfAllServices({ windows, clients }: RunRecord): Window[] {
   const serviceOf = new Map(clients.map(({ name, service }) => [name, service]));
   const copies = windows.flatMap((window) =>

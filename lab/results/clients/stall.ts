@@ -2,7 +2,10 @@ import { z } from 'zod';
 import { highest } from '../figures.ts';
 import type { ClientResult } from '../record.ts';
 
-/** Every write of a client, in the order in which they were due. The latency of a write is `endMs[i] - dueMs[i]`. */
+/**
+ * Every write of a client, in the order in which they were due. The latency of a write is
+ * `endMs[i] - dueMs[i]`.
+ */
 export const Samples = z.strictObject({
   /** Time between two writes. */
   intervalMs: z.number().positive(),
@@ -16,34 +19,41 @@ export const Samples = z.strictObject({
 export type Samples = z.infer<typeof Samples>;
 
 /**
- * One operation of a writer. Times are milliseconds on the run's clock. `dueMs` follows a fixed schedule, which shifts only
- * if the writer is more than a minute behind.
+ * One operation of a writer. Times are milliseconds on the run's clock. `dueMs` follows a fixed schedule,
+ * which shifts only if the writer is more than a minute behind.
  */
 export interface Sample {
   dueMs: number;
   startMs: number;
   endMs: number;
-  /** An errno name such as EIO, or an HTTP status such as HTTP503; null if the write was acknowledged as durable. */
+  /**
+   * An errno name such as EIO, or an HTTP status such as HTTP503; null if the write was acknowledged as
+   * durable.
+   */
   error: string | null;
 }
 
 export interface Stall {
-  /** Longest time without an acknowledgement minus the schedule's interval; rounded to the millisecond, and never below 0. */
+  /**
+   * Longest time without an acknowledgement minus the schedule's interval; rounded to the millisecond, and
+   * never below 0.
+   */
   seconds: number;
   /** When the first acknowledgement was missed: the last one before the gap, plus the interval. */
   startMs: number;
   /** The acknowledgement that ended it, or the end of the window. */
   endMs: number;
   /**
-   * True if the stall was still open at the end of the window. An operation that is then less than one interval late is in
-   * flight, not stalled.
+   * True if the stall was still open at the end of the window. An operation that is then less than one
+   * interval late is in flight, not stalled.
    */
   open: boolean;
 }
 
 /**
- * Returns the longest stall of a client in a window. A gap that began before the window counts from the last acknowledgement, or from
- * the start of the window if there was none. A gap that spans several windows is a stall in each of them.
+ * Returns the longest stall of a client in a window. A gap that began before the window counts from the last
+ * acknowledgement, or from the start of the window if there was none. A gap that spans several windows is a
+ * stall in each of them.
  * @param samples in any order
  * @returns undefined if the client had no write acknowledged up to the end of the window
  */

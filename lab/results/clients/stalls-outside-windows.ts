@@ -14,10 +14,16 @@ export interface OutsideStall extends Gap {
   window: string | null;
 }
 
-/** The longest acceptable stall when no fault blocks the clients. DRBD suspends I/O for a moment while it reconnects. */
+/**
+ * The longest acceptable stall when no fault blocks the clients. DRBD suspends I/O for a moment while it
+ * reconnects.
+ */
 export const toleratedSeconds = 5;
 
-/** Returns the longest acceptable stall outside the windows, in seconds. --max-stall can lower it, but not raise it. */
+/**
+ * Returns the longest acceptable stall outside the windows, in seconds. --max-stall can lower it, but not
+ * raise it.
+ */
 export const limitOutsideWindows = (record: RunRecord): number =>
   Math.min(toleratedSeconds, maxStallIn(record) ?? Infinity);
 
@@ -44,9 +50,9 @@ export function stallsOutside(record: RunRecord): OutsideStall[] {
 }
 
 /**
- * Returns the gaps of all clients from the first fault or window on. A write that hangs for good leaves no sample. Its gap is taken to last
- * until the last window ends, or for as long as other clients kept writing. If that window did not see the write hang, the gap lasts
- * until lab stopped waiting for it.
+ * Returns the gaps of all clients from the first fault or window on. A write that hangs for good leaves no
+ * sample. Its gap is taken to last until the last window ends, or for as long as other clients kept writing.
+ * If that window did not see the write hang, the gap lasts until lab stopped waiting for it.
  */
 export function gapsOfRun({ clients, windows, events }: RunRecord): Gap[] {
   const { endMs = 0, without: excludedClient, stalls = [] } = windows.at(-1) ?? {};
@@ -69,7 +75,8 @@ export function gapsOfRun({ clients, windows, events }: RunRecord): Gap[] {
 
 /**
  * Returns the gaps of a second or more between the acknowledgements of a client, if they end after `fromMs`.
- * @param untilMs if the client never writes again, its last gap lasts until this time or its last operation, whichever is later
+ * @param untilMs if the client never writes again, its last gap lasts until this time or its last operation,
+ *   whichever is later
  */
 export function gapsOf({ samples }: ClientResult, fromMs = Infinity, untilMs = 0): Stall[] {
   const { intervalMs, endMs: ends, error } = samples;

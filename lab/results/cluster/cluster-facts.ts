@@ -17,7 +17,10 @@ export const phaseTimerFields = {
   governedBy: z.string().optional(),
   /** The name of that setting. */
   setting: z.string().optional(),
-  /** What ends the client's wait. `retry`: its next retry. `reset`: the server resets the connection. `timeo`: for NFS, either a TCP retransmission or the mount's timeout. */
+  /**
+   * What ends the client's wait. `retry`: its next retry. `reset`: the server resets the connection. `timeo`:
+   * for NFS, either a TCP retransmission or the mount's timeout.
+   */
   timer: z.enum(['retry', 'timeo', 'reset']).optional(),
   /** Ways to shorten the phase; absent if none is known. */
   shorten: z.array(Advice).optional(),

@@ -29,14 +29,19 @@ export const Topic = z.enum([
 ]);
 export type Topic = z.infer<typeof Topic>;
 
-/** Lines of text by topic. A topic is absent if its command failed, did not end in time, or printed too much. */
+/**
+ * Lines of text by topic. A topic is absent if its command failed, did not end in time, or printed too much.
+ */
 export const Answers = z.partialRecord(Topic, z.array(z.string()));
 export type Answers = z.infer<typeof Answers>;
 
 /** Something in Pacemaker's configuration or status that may keep a service from running. */
 export const Suspect = z.strictObject({
   kind: z.enum(['failure', 'node-attribute', 'meta-attribute', 'property', 'location', 'dependency']),
-  /** The id of the constraint, or the name of the attribute or property. For a failure, it is the failed operation. */
+  /**
+   * The id of the constraint, or the name of the attribute or property. For a failure, it is the failed
+   * operation.
+   */
   name: z.string(),
   /** The value of the attribute or property. For a failure, it is the exit reason of the agent. */
   value: z.string().optional(),
@@ -46,7 +51,10 @@ export const Suspect = z.strictObject({
 });
 export type Suspect = z.infer<typeof Suspect>;
 
-/** The answer of Pacemaker's scheduler: it leaves a service stopped, but would start it without these suspects. */
+/**
+ * The answer of Pacemaker's scheduler: it leaves a service stopped, but would start it without these
+ * suspects.
+ */
 export const Proof = z.strictObject({
   /** The address of the service. */
   address: z.string(),

@@ -1,8 +1,13 @@
 import { holderOf, type HoldingPeriod } from '../record.ts';
 
-/** In real time, overlaps up to this length are ignored: a busy host can delay frames and timestamps that much. */
+/**
+ * In real time, overlaps up to this length are ignored: a busy host can delay frames and timestamps that
+ * much.
+ */
 export const overlapToleranceMs = 250;
-/** In virtual time, this is added to the clocks' uncertainty, to allow for scheduling delays inside the guest. */
+/**
+ * In virtual time, this is added to the clocks' uncertainty, to allow for scheduling delays inside the guest.
+ */
 const stampDelayMs = 10;
 
 /** A time in which two servers held the same address, service or primary role. */
@@ -36,7 +41,10 @@ export function movesOf(periods: readonly HoldingPeriod[]): Record<'from' | 'to'
   });
 }
 
-/** Returns the measurement tolerance of an overlap, from the holding period that starts it and the period that ends it. */
+/**
+ * Returns the measurement tolerance of an overlap, from the holding period that starts it and the period that
+ * ends it.
+ */
 function toleranceMs(opening: HoldingPeriod, closing: HoldingPeriod): number {
   const [begins, ends] = [opening.uncertaintyMs, closing.uncertaintyMs];
   if (begins === undefined || ends === undefined) return overlapToleranceMs;

@@ -2,7 +2,10 @@ import { z } from 'zod';
 
 const place = { file: z.string(), line: z.int().positive() };
 
-/** A place where a twin differs from the user's cluster, because lab had to substitute something that it cannot copy. */
+/**
+ * A place where a twin differs from the user's cluster, because lab had to substitute something that it
+ * cannot copy.
+ */
 const StandIn = z.strictObject({
   ...place,
   text: z.string(),
@@ -11,7 +14,10 @@ const StandIn = z.strictObject({
 });
 export type StandIn = z.infer<typeof StandIn>;
 
-/** The line of a setting in the user's files. `before` and `after` are the text of the line on either side of the value. */
+/**
+ * The line of a setting in the user's files. `before` and `after` are the text of the line on either side of
+ * the value.
+ */
 const SettingLine = z.strictObject({ ...place, before: z.string(), after: z.string() });
 export type SettingLine = z.infer<typeof SettingLine>;
 
@@ -66,7 +72,10 @@ export function standInText({ file, line, text }: StandIn): string {
   return `${file}:${line}: ${text}`;
 }
 
-/** Returns the lines of the user's files that `change` (e.g. `deadtime=5`) affects, with the new values filled in. */
+/**
+ * Returns the lines of the user's files that `change` (e.g. `deadtime=5`) affects, with the new values filled
+ * in.
+ */
 export function changedLines(twin: TwinFacts | undefined, change: string): string[] {
   const values = new Map(
     [...change.matchAll(/([\w.-]+)=([^\s:]+)/g)].map(([, name = '', value = '']) => [name, value]),

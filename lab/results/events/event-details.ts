@@ -6,8 +6,9 @@ export type Details = Omit<
 >;
 
 /**
- * Patterns for notable cluster and kernel log lines. The key of the first match is stored in the event's `shows` field, and the named
- * groups become fields too. Reports can also quote lines that match none of these patterns. Pacemaker 3 capitalises its results.
+ * Patterns for notable cluster and kernel log lines. The key of the first match is stored in the event's
+ * `shows` field, and the named groups become fields too. Reports can also quote lines that match none of
+ * these patterns. Pacemaker 3 capitalises its results.
  */
 const logPatterns = {
   'monitor-failed':
@@ -23,7 +24,8 @@ const logPatterns = {
   'fatal-failure': /Preventing (?<resource>\S+) from restarting (?:anywhere|on (?<server>\S+)) because/,
   decided:
     /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[\w.-]+)(?:[^)]* (?<server>\S+) \))?(?:.* due to required (?<value>[\w.-]+))?/,
-  // Excludes Pacemaker's internal attributes, and an attribute's first value after a boot (unless it is red, yellow or negative).
+  // Excludes Pacemaker's internal attributes, and an attribute's first value after a boot (unless it is red,
+  // yellow or negative).
   'attribute-changed':
     /Setting (?!master-|fail-count|last-failure|shutdown|terminate|#(?!health))(?<resource>[^\s[]+)\[(?<server>[^\]]+)\].*: (?!\(unset\) -> (?!red|yellow|-))\S+ -> (?<value>\S+)/,
   unmanaged: /Unmanaged (?:instance|resource) (?<resource>[^\s:]+)/,
@@ -69,7 +71,10 @@ export type EventLabel = keyof typeof logPatterns | OwnLabel;
 
 export const msPerUnit: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
-/** Parses a cluster, kernel or DRBD log line into fields of its event, so that no other code has to parse the text. */
+/**
+ * Parses a cluster, kernel or DRBD log line into fields of its event, so that no other code has to parse the
+ * text.
+ */
 export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 'text'>>(
   event: E,
 ): E & Details {
@@ -103,7 +108,10 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
   };
 }
 
-/** Replaces Pacemaker's names for servers, e.g. `nfs1-hb.example.org`, with the names of their machines, where the log shows both. */
+/**
+ * Replaces Pacemaker's names for servers, e.g. `nfs1-hb.example.org`, with the names of their machines, where
+ * the log shows both.
+ */
 export function withMachineNames(events: readonly TimelineEvent[]): TimelineEvent[] {
   const machines = new Map<string | undefined, string>();
   for (const { text, node, subject } of events) {

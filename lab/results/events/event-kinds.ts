@@ -1,6 +1,6 @@
 /**
- * The kinds of event in a run. Monitors, faults and lab itself emit them; phases, checks and reports look for them.
- * Records from other versions of lab and from users' own stacks may contain additional kinds.
+ * The kinds of event in a run. Monitors, faults and lab itself emit them; phases, checks and reports look for
+ * them. Records from other versions of lab and from users' own stacks may contain additional kinds.
  */
 export type EventKind =
   // a line that is only shown in the timeline

@@ -8,7 +8,9 @@ export interface LogLine {
   text: string;
 }
 
-/** Splits off the time stamp at the beginning of a line of rsyslog, or of `drbdsetup events2 --timestamps`. */
+/**
+ * Splits off the time stamp at the beginning of a line of rsyslog, or of `drbdsetup events2 --timestamps`.
+ */
 export function stampOf(line: string): { guestMs: number; rest: string } | undefined {
   const [, stamp, fraction, zone, rest] =
     /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2})(?:\.(\d{1,9}))?(Z|[+-]\d{2}:\d{2}) +(.*)$/.exec(line) ?? [];
@@ -100,7 +102,10 @@ export interface Quote {
   atMs?: number;
 }
 
-/** Replaces every number with 0, so that lines that differ only in numbers compare equal. Digits in names such as db1 are kept. */
+/**
+ * Replaces every number with 0, so that lines that differ only in numbers compare equal. Digits in names such
+ * as db1 are kept.
+ */
 export const withoutNumbers = (text: string): string =>
   text.replace(/(?<![a-z\d])(?:\d[\dxa-f]*|[\da-f]{16,})/g, '0');
 
@@ -117,7 +122,8 @@ export function reasonOf(line: LogLine): Quote {
       // nginx adds its own time and process, and the whole request.
       .replace(/^[\d/: ]+\[\w+\] \d+#\d+: (?:\*\d+ )?|, client: \S+, server: .*/g, '')
       .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; ')
-      // Pacemaker logs "(   nfs01   )". Remove the padding, or the whole column before "due to required", to save width.
+      // Pacemaker logs "(   nfs01   )". Remove the padding, or the whole column before "due to required", to
+      // save width.
       .replace(
         /\( +(.*?) +\)( +due to required)?/,
         (_, server: string, reason?: string) => reason ?? `(${server})`,
@@ -132,7 +138,10 @@ export function reasonOf(line: LogLine): Quote {
 const ownRemark =
   /^(?:Resource agent did not complete|inactive$|failed$|Process interrupted|Investigate reason for timeout)/;
 
-/** Returns the exit reason of a resource agent, from a line in which Pacemaker reports the result of an operation. */
+/**
+ * Returns the exit reason of a resource agent, from a line in which Pacemaker reports the result of an
+ * operation.
+ */
 export function exitReasonOf({ text }: Pick<LogLine, 'text'>): string | undefined {
   const [, ofResult, ofDecision] =
     /Result of \w+ operation for \S+ on \S+: [^(]+\((.+)\)$|because of \w+ failure \([^:]+: (.+)\)$/.exec(
@@ -142,7 +151,10 @@ export function exitReasonOf({ text }: Pick<LogLine, 'text'>): string | undefine
   return reason === undefined || ownRemark.test(reason) ? undefined : withoutSecrets(reason);
 }
 
-/** Returns 0 for an exit reason, 1 for an error, 2 for a warning or a problem without a level, and 3 for anything else. */
+/**
+ * Returns 0 for an exit reason, 1 for an error, 2 for a warning or a problem without a level, and 3 for
+ * anything else.
+ */
 function severityOf(line: LogLine, { isTrouble, isExitReason }: Quote): number {
   if (isExitReason === true) return 0;
   const level = /^(?:[^\s:]+: )*?(info|debug|warn(?:ing)?|error|crit|emerg): /i
@@ -152,7 +164,10 @@ function severityOf(line: LogLine, { isTrouble, isExitReason }: Quote): number {
   return level?.startsWith('warn') === true || managerLine.test(line.text) ? 2 : 1;
 }
 
-/** Among lines of one severity, those of the resource's agent come first, then those of other programs, the kernel and the manager. */
+/**
+ * Among lines of one severity, those of the resource's agent come first, then those of other programs, the
+ * kernel and the manager.
+ */
 function originRankOf(line: LogLine, isOwn: boolean): number {
   if (isOwn) return 0;
   if (managerLine.test(line.text)) return 3;
@@ -163,9 +178,10 @@ function originRankOf(line: LogLine, isOwn: boolean): number {
 const agentLine = /^[\w/.]+\((?!default\))|_monitor_0@|Result of \w+ operation/;
 
 /**
- * Returns the distinct lines that best explain a failure: an agent's exit reason, then errors, then warnings. A line that only
- * informs is returned only if neither an agent nor a service has reported a problem.
- * @param resource if set, the lines of other agents are left out, and lines that report progress are considered too
+ * Returns the distinct lines that best explain a failure: an agent's exit reason, then errors, then warnings.
+ * A line that only informs is returned only if neither an agent nor a service has reported a problem.
+ * @param resource if set, the lines of other agents are left out, and lines that report progress are
+ *   considered too
  */
 export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?: string): Quote[] {
   const found = new Map<string, { quote: Quote; severity: number; origin: number }>();
@@ -200,7 +216,10 @@ export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?
     .map(({ quote }) => quote);
 }
 
-/** The manager only passes on what an agent has reported, so even the agent's information comes before the manager's warning. */
+/**
+ * The manager only passes on what an agent has reported, so even the agent's information comes before the
+ * manager's warning.
+ */
 function rankOf({ severity, origin }: { severity: number; origin: number }): number {
   return severity === 3 && origin === 0 ? 22.5 : 10 * severity + origin;
 }
@@ -218,13 +237,18 @@ function exitReasonQuote(line: LogLine): Quote {
   };
 }
 
-/** Returns true if a line is from the agent of a resource, directly or through Pacemaker, or about its unit. */
+/**
+ * Returns true if a line is from the agent of a resource, directly or through Pacemaker, or about its unit.
+ */
 export function isAboutResource(resource: string, program: string, text: string): boolean {
   const isOutput = text.startsWith(`${resource}_`) && text.includes(' output [');
   return isOutput || text.startsWith(`${resource}.service: `) || program.split(/[()]/).includes(resource);
 }
 
-/** Returns true for the line with which Linux reports an oops or a panic. A crash triggered through sysrq does not count. */
+/**
+ * Returns true for the line with which Linux reports an oops or a panic. A crash triggered through sysrq does
+ * not count.
+ */
 export function isKernelCrash(line: string): boolean {
   return /^(?:BUG: |Oops: |kernel BUG at |general protection fault|Kernel panic - (?!not syncing: sysrq ))/.test(
     line,

@@ -16,7 +16,8 @@ export const isLog = (file: string): boolean =>
 /**
  * Returns the lines of a run that a report may need, apart from lines that are already events.
  * @param logs texts by their paths, `nodes/<node>/…`; the logs of one node may overlap
- * @param timeBeforeRun returns the (negative) time on the run's clock of a line that was logged before the run began
+ * @param timeBeforeRun returns the (negative) time on the run's clock of a line that was logged before the
+ *   run began
  */
 export function runLogsOf(
   { events, durationMs }: Pick<RunRecord, 'events' | 'durationMs'>,
@@ -50,13 +51,17 @@ export function runLogsOf(
     .map((line) => ({ ...line, text: withoutSecrets(line.text.slice(0, 4000)).slice(0, 400) }));
 }
 
-/** Identifies a line by node and text. The program's name is stripped, because events do not always include it. */
+/**
+ * Identifies a line by node and text. The program's name is stripped, because events do not always include
+ * it.
+ */
 const keyOf = ({ node = '', text }: Omit<LogLine, 'atMs'>): string =>
   `${node} ${text.replace(/^(?:[^\s:]+: +)+/, '')}`;
 
 /**
- * Returns a function that gives the offset from a line's timestamp to run time; NaN if unknown. The offset is known for the last
- * line before the run, and for lines that were also recorded as events. A boot or a pause changes the offset, so the nearest such line of the same node is used.
+ * Returns a function that gives the offset from a line's timestamp to run time; NaN if unknown. The offset is
+ * known for the last line before the run, and for lines that were also recorded as events. A boot or a pause
+ * changes the offset, so the nearest such line of the same node is used.
  */
 function clockOffsets(
   lines: readonly LogLine[],
@@ -69,7 +74,8 @@ function clockOffsets(
       .slice(-10)
       .map(({ atMs }) => ({ node: event.node, atMs, offsetMs: event.atMs - atMs })),
   );
-  // An event may match several log lines with the same text, so pick the offset that most matches agree on, to 100 ms.
+  // An event may match several log lines with the same text, so pick the offset that most matches agree on,
+  // to 100 ms.
   const bucketOf = ({ offsetMs }: { offsetMs: number }): string => String(Math.round(offsetMs / 100));
   const votes = groupBy(pairs.flat(), bucketOf);
   const votesFor = (pair: { offsetMs: number }): number => votes.get(bucketOf(pair))?.length ?? 0;
@@ -78,8 +84,8 @@ function clockOffsets(
     .filter(({ offsetMs }) => !Number.isNaN(offsetMs))
     .sort((a, b) => a.atMs - b.atMs);
   const atStart = [...new Map(earlier.map((each) => [each.node, each])).values()];
-  // On a tie, prefer the latest line, because the run is at the end of the log. Use an offset only if a second line agrees
-  // with it. If no line from before the run gives an offset, keep the best one anyway.
+  // On a tie, prefer the latest line, because the run is at the end of the log. Use an offset only if a
+  // second line agrees with it. If no line from before the run gives an offset, keep the best one anyway.
   const matched = pairs
     .flatMap((each) => each.sort((a, b) => votesFor(b) - votesFor(a) || b.atMs - a.atMs).slice(0, 1))
     .sort((a, b) => votesFor(b) - votesFor(a))

@@ -27,7 +27,10 @@ export const TimelineEvent = z.strictObject({
   resource: z.string().optional(),
   /** For an event from a log line: the server mentioned in it. */
   server: z.string().optional(),
-  /** The new value of a node attribute, the dependency that forces a resource to restart, or the latency of a slow disk in ms. */
+  /**
+   * The new value of a node attribute, the dependency that forces a resource to restart, or the latency of a
+   * slow disk in ms.
+   */
   value: z.string().optional(),
   /** The operation on a resource (e.g. `start` or `promote`), or the fencing action (`reboot` or `off`). */
   action: z.string().optional(),
@@ -35,7 +38,10 @@ export const TimelineEvent = z.strictObject({
   timedOut: z.boolean().optional(),
   /** The timeout of the action, or how long a peer was silent. */
   ms: z.number().optional(),
-  /** Selected key:value pairs of a `drbdsetup events2` line. Its first two words are stored under the keys `change` and `object`. */
+  /**
+   * Selected key:value pairs of a `drbdsetup events2` line. Its first two words are stored under the keys
+   * `change` and `object`.
+   */
   drbd: z.record(z.string(), z.string()).optional(),
   /** What an operator did, in words. */
   title: z.string().optional(),

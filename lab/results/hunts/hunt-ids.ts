@@ -17,7 +17,10 @@ export const causes = {
 export type CauseId = keyof typeof causes;
 export const causeIds = Object.keys(causes) as CauseId[];
 
-/** The situations in which a step can run. `whole`: the first server is active, and the second one is a standby. */
+/**
+ * The situations in which a step can run. `whole`: the first server is active, and the second one is a
+ * standby.
+ */
 export const Situation = z.enum(['whole', 'takeover', 'resync', 'fencing', 'boot', 'old-data', 'both-down']);
 export type Situation = z.infer<typeof Situation>;
 
@@ -41,7 +44,9 @@ const legacyPatterns: Record<Situation, RegExp> = {
   'both-down': /down.*down/,
 };
 
-/** Derives `servers` from the text in `state`, for entries of an older hunt.json that stored only the text. */
+/**
+ * Derives `servers` from the text in `state`, for entries of an older hunt.json that stored only the text.
+ */
 export function addMissingServers<T extends { state: string; servers?: Servers | undefined }>(
   stored: T,
 ): T & { servers: Servers } {

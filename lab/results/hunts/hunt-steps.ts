@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { oneOf, strictShape } from '../../util/input/strict-schema.ts';
 
-/** The servers' roles at the start of a try (one run of a hunt). Each server keeps its role name when the service moves. */
+/**
+ * The servers' roles at the start of a try (one run of a hunt). Each server keeps its role name when the
+ * service moves.
+ */
 export const roles = ['active', 'standby'] as const;
 export type Role = (typeof roles)[number];
 
@@ -22,7 +25,9 @@ export const Step = strictShape({
 });
 export type Step = z.infer<typeof Step>;
 
-/** A step in a user's scenario file. Unlike a hunt's step, it can name any machine in `on`, and run a command. */
+/**
+ * A step in a user's scenario file. Unlike a hunt's step, it can name any machine in `on`, and run a command.
+ */
 export const OwnStep = strictShape({
   ...Step.shape,
   on: z.string(),

@@ -19,7 +19,10 @@ const StoredViolation = z.object({
   kind: z.enum(violationKinds),
   /** The first thing that went wrong, in words. */
   cause: z.string(),
-  /** Absent if the cause is not known. `cause` then lists what the steps of the try did, e.g. a power-off and a partition. */
+  /**
+   * Absent if the cause is not known. `cause` then lists what the steps of the try did, e.g. a power-off and
+   * a partition.
+   */
   causeId: z.enum(causeIds).optional(),
   /** The message of the check that failed. */
   message: z.string(),
@@ -30,7 +33,10 @@ export type Violation = z.infer<typeof Violation>;
 /** A point after the last step of a try (one run of the hunt) at which a later try could add another step. */
 const StoredMoment = z.object({
   when: Step.pick({ after: true, wait: true }),
-  /** The state of both servers in words, plus the next event if it is imminent. `servers` has that state as data. */
+  /**
+   * The state of both servers in words, plus the next event if it is imminent. `servers` has that state as
+   * data.
+   */
   state: z.string(),
   servers: Servers.optional(),
   /** True if the cluster has settled and takes no further action. */
@@ -53,19 +59,29 @@ export const healthyStart: Moment = {
   behind: [],
 };
 
-/** What a hunt keeps of a run. `run` is its id, and `digest` the hash of its events, writes and lock requests. */
+/**
+ * What a hunt keeps of a run. `run` is its id, and `digest` the hash of its events, writes and lock requests.
+ */
 export const Outcome = z.object({
   run: z.string(),
   digest: z.string(),
-  /** The schema version of the run's record. Digests of different versions cannot be compared. Absent in older hunts. */
+  /**
+   * The schema version of the run's record. Digests of different versions cannot be compared. Absent in older
+   * hunts.
+   */
   recordSchema: z.number().optional(),
   /** What went wrong, e.g. lost writes. */
   harm: Violation.optional(),
   /** Why the run is inconclusive. */
   doubt: z.string().optional(),
-  /** Harm to clients that was unavoidable, because no server could serve for a time. It does not count as a finding. */
+  /**
+   * Harm to clients that was unavoidable, because no server could serve for a time. It does not count as a
+   * finding.
+   */
   excused: z.string().optional(),
-  /** True if a step was not executed: the event that it waited for never came, or its server went down first. */
+  /**
+   * True if a step was not executed: the event that it waited for never came, or its server went down first.
+   */
   isMissed: z.boolean(),
   moments: z.array(Moment),
   /** How the state of the cluster changed during the run. */
@@ -73,7 +89,10 @@ export const Outcome = z.object({
 });
 export type Outcome = z.infer<typeof Outcome>;
 
-/** One sequence of steps and its outcome. `state` is the cluster state in which the last step was meant to run. */
+/**
+ * One sequence of steps and its outcome. `state` is the cluster state in which the last step was meant to
+ * run.
+ */
 const Try = z
   .object({ steps: z.array(Step), state: z.string(), servers: Servers.optional(), outcome: Outcome })
   .transform(addMissingServers);
@@ -88,13 +107,17 @@ const HuntFinding = z.object({
   firstTry: z.number(),
   timeline: Outcome.shape.timeline,
   /**
-   * How exact the timing of each step after the first must be; `step` counts from 1. `holds` is the longest extra delay in seconds at which
-   * the harm still occurred (0 if none). `fails` is the next longer delay that was tried, which avoided the harm (null if none).
+   * How exact the timing of each step after the first must be; `step` counts from 1. `holds` is the longest
+   * extra delay in seconds at which the harm still occurred (0 if none). `fails` is the next longer delay
+   * that was tried, which avoided the harm (null if none).
    */
   windows: z.array(z.object({ step: z.number(), holds: z.number(), fails: z.number().nullable() })),
   /** A repeat run of these steps. Absent if the hunt was interrupted first. */
   replay: z.object({ run: z.string(), isIdentical: z.boolean() }).optional(),
-  /** The same steps, run with the settings that should prevent the harm. They worked if there is neither `harm` nor `doubt`. */
+  /**
+   * The same steps, run with the settings that should prevent the harm. They worked if there is neither
+   * `harm` nor `doubt`.
+   */
   remedy: Outcome.pick({ doubt: true, excused: true })
     .extend({ setting: z.string(), harm: Violation.nullable() })
     .optional(),
@@ -115,7 +138,10 @@ export const Hunt = z.object({
   seed: z.number(),
   /** The values that the hunt may use for the `do` of a step, e.g. `power-off` or `move`. */
   actions: z.array(z.string()),
-  /** Each try is chosen without the results of the previous `lag - 1` tries, because those may still be running. */
+  /**
+   * Each try is chosen without the results of the previous `lag - 1` tries, because those may still be
+   * running.
+   */
   lag: z.number(),
   /** The scenarios in which the audit expects harm. Absent in older hunts. */
   suspects: z.array(z.string()).optional(),

@@ -2,7 +2,10 @@ import { withDetails, type EventLabel } from '../events/event-details.ts';
 import type { Phase, RunRecord } from '../record.ts';
 import type { TimelineEvent } from '../events/timeline.ts';
 
-/** Before record version 10, lab's own events had no `shows` field. These patterns derive it from the event's text. */
+/**
+ * Before record version 10, lab's own events had no `shows` field. These patterns derive it from the event's
+ * text.
+ */
 const legacyLabels: readonly [kind: string, text: RegExp, shows: EventLabel][] = [
   ['step', /^wait for the cluster to come to rest$/, 'rest'],
   ['step', /^wait for a sign that the server went down during the step$/, 'step-skipped'],
@@ -20,7 +23,9 @@ const rewrites: readonly [RegExp, string][] = [
   [/^any of them may .*/, 'the operator lifts the ban'],
 ];
 
-/** Adds the fields that a record before version 10 had only as part of its texts. The texts are not changed. */
+/**
+ * Adds the fields that a record before version 10 had only as part of its texts. The texts are not changed.
+ */
 export function withNewerDetails(record: RunRecord): RunRecord {
   const windows = record.windows.map((window) => ({ ...window, phases: window.phases.map(migratePhase) }));
   const checks = record.checks.map((each) =>
@@ -78,7 +83,10 @@ export function migrateEvents({ events, faults }: Pick<RunRecord, 'events' | 'fa
   });
 }
 
-/** In the oldest records, fault events lack the fault's name. Adds the name of the closest fault in time on the same node. */
+/**
+ * In the oldest records, fault events lack the fault's name. Adds the name of the closest fault in time on
+ * the same node.
+ */
 function withFaultName(event: TimelineEvent, faults: RunRecord['faults']): TimelineEvent {
   const { kind, node, atMs, subject } = event;
   if (subject !== undefined || !['fault-injected', 'fault-lifted', 'fault-healed'].includes(kind))

@@ -1,4 +1,5 @@
-// Records before version 13 do not state the facts of their cluster. This is the only place that guesses them.
+// Records before version 13 do not state the facts of their cluster. This is the only place that guesses
+// them.
 import type { ClusterFacts, ServiceFacts, Step, StepEnd, TakeoverSteps } from '../cluster/cluster-facts.ts';
 import { sum } from '../figures.ts';
 import { differsBetweenFiles } from '../implied-settings.ts';
@@ -85,7 +86,10 @@ function endpointOf(
   return address === undefined ? { addresses: [], port: null } : { addresses: [address], port: Number(port) };
 }
 
-/** Returns the DRBD resources that were primary where a service ran at first, if the services ran on different servers. */
+/**
+ * Returns the DRBD resources that were primary where a service ran at first, if the services ran on different
+ * servers.
+ */
 function volumesOf(addresses: readonly string[], { events }: RunRecord): string[] {
   const server = events.find(
     ({ kind, subject = '' }) => kind === 'address-added' && addresses.includes(subject),

@@ -3,12 +3,18 @@ import { noClusterFacts } from '../cluster/cluster-facts.ts';
 
 const OlderRecord = z.looseObject({ schema: z.int().min(1).max(12) });
 
-/** Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of up to 31. */
+/**
+ * Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of
+ * up to 31.
+ */
 const hiddenByCache = 31;
 
 const anyObject = z.looseObject({});
 
-/** Migrations, keyed by target version. Each parses a record of the previous version and returns the fields to set. */
+/**
+ * Migrations, keyed by target version. Each parses a record of the previous version and returns the fields to
+ * set.
+ */
 const migrations: Readonly<Record<number, z.ZodType<object>>> = {
   2: z.object({ windows: z.array(anyObject) }).transform(({ windows }) => ({
     windows: windows.map((window) => ({ ...window, prediction: null })),
@@ -30,22 +36,23 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
 };
 
 /**
- * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are null or absent, which means "not
- * observed". Any other input is returned unchanged.
+ * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are null or
+ * absent, which means "not observed". Any other input is returned unchanged.
  *
  * Each version has added these fields:
- * 2: `blow` (the delay of the fault), `load`, `prediction` of windows, `shorten` of phases, and `phases` of budget terms.
- * 3: `locks`, `mac` of events and `tenures` (who held the service when), and two more values for `of` in `tenures`.
- * 4: `load.others`.
+ * 2: `blow` (the delay of the fault), `load`, `prediction` of windows, `shorten` of phases, and `phases` of
+ * budget terms. 3: `locks`, `mac` of events and `tenures` (who held the service when), and two more values
+ * for `of` in `tenures`. 4: `load.others`.
  * 5: `cutOff` of read-backs, which marks an outdated replica.
  * 6: `lab`.
  * 7: `twin`.
- * 8: `missing`, `problem`, `uncertaintyMs` of `tenures`, and `unseenLoss`, which marks the earlier NFS writer.
- * 9: `service` of clients, `budget` of stalls, and `twin.sharedDisk`.
+ * 8: `missing`, `problem`, `uncertaintyMs` of `tenures`, and `unseenLoss`, which marks the earlier NFS
+ * writer. 9: `service` of clients, `budget` of stalls, and `twin.sharedDisk`.
  * 10: `logs`, `twin.findings`, and the fields of events that older-details.ts derives.
  * 11: `twin.statements`, and `value` of events.
  * 12: `applications` and `twin.noDisk`.
- * 13: `inspections`, `cause` of phases, and the fields that older-facts.ts guesses: `cluster`, `rerun` and `twin.definitions`.
+ * 13: `inspections`, `cause` of phases, and the fields that older-facts.ts guesses: `cluster`, `rerun` and
+ * `twin.definitions`.
  */
 export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;

@@ -4,11 +4,19 @@ import { z } from 'zod';
 export const AcceptedRuns = z.strictObject({
   /** Ids, oldest first. */
   runs: z.array(z.string()),
-  /** The reference for noticing slow drift: the runs that a person accepted last, or else the first runs of the cell. */
+  /**
+   * The reference for noticing slow drift: the runs that a person accepted last, or else the first runs of
+   * the cell.
+   */
   anchor: z.array(z.string()),
-  /** Runs that lost writes and were accepted automatically. Unlike the others, they do not make a loss known, or a known loss larger. */
+  /**
+   * Runs that lost writes and were accepted automatically. Unlike the others, they do not make a loss known,
+   * or a known loss larger.
+   */
   automaticLosses: z.array(z.string()).optional(),
-  /** The night that was accepted last, and how: by hand, or automatically because the cell had no regression. */
+  /**
+   * The night that was accepted last, and how: by hand, or automatically because the cell had no regression.
+   */
   last: z.strictObject({ night: z.string(), by: z.enum(['hand', 'unchanged']) }),
 });
 export type AcceptedRuns = z.infer<typeof AcceptedRuns>;

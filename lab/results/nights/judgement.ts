@@ -7,7 +7,10 @@ export const Rules = z.strictObject({
   shiftShare: z.number().positive().default(0.1),
   /** The smallest change that matters, in seconds. A change must reach both thresholds. */
   shiftSeconds: z.number().positive().default(0.5),
-  /** The fraction by which stalls normally vary from night to night. The significance test ignores that much of a change. */
+  /**
+   * The fraction by which stalls normally vary from night to night. The significance test ignores that much
+   * of a change.
+   */
   nightShare: z.number().nonnegative().default(0.02),
   /** The accepted probability of a false alarm in a night. */
   falseAlarmsPerNight: z.number().positive().max(1).default(0.01),
@@ -15,7 +18,10 @@ export const Rules = z.strictObject({
   leastHistory: z.int().positive().default(2),
   /** Only this many of the newest accepted runs are used. */
   mostHistory: z.int().positive().default(50),
-  /** A cell gets additional runs if its p-value is below this value, but not yet low enough to report a regression. */
+  /**
+   * A cell gets additional runs if its p-value is below this value, but not yet low enough to report a
+   * regression.
+   */
   suspicion: z.number().positive().max(1).default(0.05),
   /** The maximum number of these additional runs. */
   confirmRepeats: z.int().nonnegative().default(15),
@@ -57,11 +63,15 @@ export const CellJudgement = z.strictObject({
   now: z.array(z.number()),
   before: z.array(z.number()),
   /**
-   * How much the stalls grew tonight (negative if they shrank), in seconds and as a share of the earlier median. null if `now` or `before`
-   * is empty. In virtual time, where nothing differs by chance, `pValue` is null.
+   * How much the stalls grew tonight (negative if they shrank), in seconds and as a share of the earlier
+   * median. null if `now` or `before` is empty. In virtual time, where nothing differs by chance, `pValue` is
+   * null.
    */
   shift: z.strictObject({ seconds: z.number(), share: z.number(), pValue: z.number().nullable() }).nullable(),
-  /** The phase whose median grew (or shrank) most; null if the stall has hardly changed. It is always null in virtual time. */
+  /**
+   * The phase whose median grew (or shrank) most; null if the stall has hardly changed. It is always null in
+   * virtual time.
+   */
   phase: z
     .strictObject({
       name: z.string(),
@@ -71,14 +81,20 @@ export const CellJudgement = z.strictObject({
       governedBy: z.string().nullable(),
     })
     .nullable(),
-  /** Changes that may explain the result: `package drbd-utils on nfs01: 9.15 -> 9.22`, `setting deadtime: 10 -> 30`. */
+  /**
+   * Changes that may explain the result: `package drbd-utils on nfs01: 9.15 -> 9.22`,
+   * `setting deadtime: 10 -> 30`.
+   */
   suspects: z.array(z.string()),
 });
 export type CellJudgement = z.infer<typeof CellJudgement>;
 
 export const Judgement = z.strictObject({
   night: z.string(),
-  /** Precedence: `regressed`, then `incomplete`, then `unchanged`. `first-night` if no cell has enough accepted runs. */
+  /**
+   * Precedence: `regressed`, then `incomplete`, then `unchanged`. `first-night` if no cell has enough
+   * accepted runs.
+   */
   verdict: z.enum(['regressed', 'unchanged', 'first-night', 'incomplete']),
   /** The verdict in one sentence, with its figures. */
   sentence: z.string(),

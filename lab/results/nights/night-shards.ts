@@ -2,14 +2,17 @@ import { UsageError } from '../../util/errors.ts';
 import { inOrderOfPlan, type Night } from './night.ts';
 import { groupBy } from '../../util/group-by.ts';
 
-/** Returns a night's id without its shard suffix: `night-20261122T010000Z` for `night-20261122T010000Z-1of3`. */
+/**
+ * Returns a night's id without its shard suffix: `night-20261122T010000Z` for `night-20261122T010000Z-1of3`.
+ */
 export function wholeNightId({ id, shard }: Pick<Night, 'id' | 'shard'>): string {
   const suffix = shard === null ? '' : `-${shard.index}of${shard.of}`;
   return id.endsWith(suffix) ? id.slice(0, id.length - suffix.length) : id;
 }
 
 /**
- * Groups shards by night. Shards on different machines start at different times, so their ids differ, but they share a seed.
+ * Groups shards by night. Shards on different machines start at different times, so their ids differ, but
+ * they share a seed.
  * @throws UsageError for shards that seem to belong to one night, but do not match
  */
 export function nightsOfShards(shards: readonly Night[]): Night[][] {
@@ -33,8 +36,9 @@ function hasUniqueIndexes(shards: readonly Night[]): boolean {
 }
 
 /**
- * Joins shards into one night, as if a single machine had run it, with the id of the first shard. If a shard is missing, `leftOut`
- * lists it and the night has no end time. Cells and attempts are sorted, so the result does not depend on how the night was split.
+ * Joins shards into one night, as if a single machine had run it, with the id of the first shard. If a shard
+ * is missing, `leftOut` lists it and the night has no end time. Cells and attempts are sorted, so the result
+ * does not depend on how the night was split.
  * @throws UsageError for shards of different nights
  */
 export function joinShards(given: readonly Night[]): Night {

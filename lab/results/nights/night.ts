@@ -4,12 +4,16 @@ import type { RunSummary } from '../run-summary.ts';
 
 export const maxShards = 100;
 
-/** Ids of runs and nights become folder names. Results may come from other machines, so paths and hidden names are rejected. */
+/**
+ * Ids of runs and nights become folder names. Results may come from other machines, so paths and hidden names
+ * are rejected.
+ */
 const FolderName = z.string().regex(/^[a-z0-9][\w.-]*$/i, 'not the name of a folder');
 
 /**
- * One scenario on one stack, edition and set of settings, which a night runs repeatedly. Runs with the same key are compared from night to
- * night. The key excludes the settings, so that the effect of a changed setting is noticed.
+ * One scenario on one stack, edition and set of settings, which a night runs repeatedly. Runs with the same
+ * key are compared from night to night. The key excludes the settings, so that the effect of a changed
+ * setting is noticed.
  */
 export const NightCell = z.strictObject({
   /** For example `heartbeat-sarge/hard-halt`. */
@@ -22,9 +26,15 @@ export const NightCell = z.strictObject({
   /** Settings that were set explicitly; the rest are defaults. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   repeats: z.int().positive(),
-  /** Present if the cell is known to fail, and has a built-in stack with default settings and a built-in scenario. */
+  /**
+   * Present if the cell is known to fail, and has a built-in stack with default settings and a built-in
+   * scenario.
+   */
   builtInFailure: BuiltInFailure.optional(),
-  /** Estimated seconds of one run, and of provisioning its lab. `from` says in words what they are based on, e.g. earlier runs. */
+  /**
+   * Estimated seconds of one run, and of provisioning its lab. `from` says in words what they are based on,
+   * e.g. earlier runs.
+   */
   estimate: z.strictObject({ runSeconds: z.number(), provisionSeconds: z.number(), from: z.string() }),
 });
 export type NightCell = z.infer<typeof NightCell>;
@@ -38,12 +48,17 @@ export const Attempt = z.strictObject({
   attempt: z.int().positive(),
   /** Id of the run. */
   run: FolderName,
-  /** `measured`: a record that can be judged; `infrastructure`: the test setup failed, or the host was too busy to measure on. */
+  /**
+   * `measured`: a record that can be judged; `infrastructure`: the test setup failed, or the host was too
+   * busy to measure on.
+   */
   outcome: z.enum(['measured', 'infrastructure']),
 });
 export type Attempt = z.infer<typeof Attempt>;
 
-/** A night: its planned runs and those done so far. Rewritten after each attempt, so that it can be resumed. */
+/**
+ * A night: its planned runs and those done so far. Rewritten after each attempt, so that it can be resumed.
+ */
 export const Night = z.strictObject({
   schema: z.literal(1),
   /** `night-20261122T010000Z`, with `-1of3` for a shard. */
@@ -65,7 +80,10 @@ export const Night = z.strictObject({
 });
 export type Night = z.infer<typeof Night>;
 
-/** `heartbeat-sarge/hard-halt`; `heartbeat-sarge@period+serial/hard-halt` with an edition other than current and a label. */
+/**
+ * `heartbeat-sarge/hard-halt`; `heartbeat-sarge@period+serial/hard-halt` with an edition other than current
+ * and a label.
+ */
 export function cellKey(cell: Pick<NightCell, 'stack' | 'edition' | 'label' | 'scenario'>): string {
   return `${variantNameOf(cell)}/${cell.scenario}`;
 }
@@ -80,7 +98,8 @@ export function variantNameOf({
 }
 
 /**
- * Returns true if a run of any night belongs to this cell. Records have no labels, so variants are told apart by their settings.
+ * Returns true if a run of any night belongs to this cell. Records have no labels, so variants are told apart
+ * by their settings.
  * @param settings all settings of the cell; if omitted, runs with other settings count too
  */
 export function isRunOf(
@@ -109,8 +128,8 @@ export function sameSettings(a: RunSummary['settings'], b: RunSummary['settings'
 }
 
 /**
- * Sorts nights by the position of their first run in the store, oldest first, so that clock changes do not affect the order. Nights
- * without a run come last, sorted by id.
+ * Sorts nights by the position of their first run in the store, oldest first, so that clock changes do not
+ * affect the order. Nights without a run come last, sorted by id.
  * @param runs in the order of the store
  */
 export function inOrderOfHistory<T extends Pick<Night, 'id'>>(

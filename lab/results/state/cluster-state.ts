@@ -9,9 +9,15 @@ export interface ServerState {
   faults: string[];
   /** The name of the fault that took the server down. */
   downBy: string | null;
-  /** lab's monitors are running on the server. Without them, only what other machines report about the server is known. */
+  /**
+   * lab's monitors are running on the server. Without them, only what other machines report about the server
+   * is known.
+   */
   watched: boolean;
-  /** Set from a boot until the server is part of a running cluster: `alone` until it hears from another server, then `met`. */
+  /**
+   * Set from a boot until the server is part of a running cluster: `alone` until it hears from another
+   * server, then `met`.
+   */
   joining: 'alone' | 'met' | null;
   /** Its cluster manager has begun to start resources since the boot. */
   started: boolean;
@@ -22,11 +28,16 @@ export interface ServerState {
   fencing: 'asked' | 'failed' | null;
   /** How often an attempt to fence it was reported as failed. */
   fenceFailures: number;
-  /** The resources that are starting or stopping on the server; `takeover` while heartbeat takes over a resource group. */
+  /**
+   * The resources that are starting or stopping on the server; `takeover` while heartbeat takes over a
+   * resource group.
+   */
   busy: string[];
   /** A resource has failed on the server since the boot. */
   failed: boolean;
-  /** By DRBD resource. A file system on a shared disk counts as a replica that is primary while it is mounted. */
+  /**
+   * By DRBD resource. A file system on a shared disk counts as a replica that is primary while it is mounted.
+   */
   replicas: Record<string, ReplicaState>;
   /** The service addresses that are configured on the server. */
   addresses: string[];
@@ -86,7 +97,10 @@ export function runningServers(
   );
 }
 
-/** Returns true if a fault is active on a running server. A fault that took the server down no longer counts, even if not healed. */
+/**
+ * Returns true if a fault is active on a running server. A fault that took the server down no longer counts,
+ * even if not healed.
+ */
 export function hasFault({ faults, downBy }: ServerState): boolean {
   return faults.some((name) => name !== downBy);
 }
@@ -103,7 +117,10 @@ export function isActive(server: ServerState): boolean {
 
 export const hasAddress = ({ addresses }: ServerState): boolean => addresses.length > 0;
 
-/** Also accepts the states that a good disk passes through while DRBD attaches it and compares it with the peer's. */
+/**
+ * Also accepts the states that a good disk passes through while DRBD attaches it and compares it with the
+ * peer's.
+ */
 const isUsable = (disk = 'UpToDate'): boolean =>
   ['UpToDate', 'Consistent', 'Attaching', 'Negotiating'].includes(disk);
 
@@ -111,7 +128,10 @@ export function hasUsableDisk({ volumes }: ReplicaState): boolean {
   return Object.values(volumes).every(({ disk }) => isUsable(disk));
 }
 
-/** Returns true if DRBD can read and write every volume, on the local disk or, as a diskless primary, on the peer's disk. */
+/**
+ * Returns true if DRBD can read and write every volume, on the local disk or, as a diskless primary, on the
+ * peer's disk.
+ */
 export function reachesData({ connection, volumes }: ReplicaState): boolean {
   return Object.values(volumes).every(
     ({ disk, peerDisk }) => isUsable(disk) || (connection === 'Connected' && isUsable(peerDisk)),
@@ -138,7 +158,10 @@ export function isResyncing({ replicas }: ServerState): boolean {
   );
 }
 
-/** Returns true if a server's replicas may lack a write that was acknowledged before `atMs` (default: any write). */
+/**
+ * Returns true if a server's replicas may lack a write that was acknowledged before `atMs` (default: any
+ * write).
+ */
 export function isBehind({ replicas }: ServerState, atMs = Infinity): boolean {
   return Object.values(replicas).some(({ behindSinceMs }) => behindSinceMs !== null && behindSinceMs < atMs);
 }
@@ -152,7 +175,10 @@ export function couldServe(server: ServerState, atMs: number): boolean {
   return isCurrent(server, atMs) && (isPrimary(server) || !server.faults.includes('stop-service'));
 }
 
-/** Returns true if DRBD has lost a disk on a running server, and will not reattach the disk without an operator. */
+/**
+ * Returns true if DRBD has lost a disk on a running server, and will not reattach the disk without an
+ * operator.
+ */
 export function lacksDisk(server: ServerState): boolean {
   const volumes = Object.values(server.replicas).flatMap((replica) => Object.values(replica.volumes));
   const isDetached = volumes.some(({ disk }) => disk === 'Diskless' || disk === 'Failed');

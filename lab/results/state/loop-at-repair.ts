@@ -4,8 +4,9 @@ import type { Period } from '../events/timeline.ts';
 import { hasEnded, isLabAction, loopIn } from './loops.ts';
 
 /**
- * If the service was restarting again and again when lab began its final repair, returns the time from the first restart to that
- * repair. Clients may get a write through now and then, so their stalls do not show such an outage.
+ * If the service was restarting again and again when lab began its final repair, returns the time from the
+ * first restart to that repair. Clients may get a write through now and then, so their stalls do not show
+ * such an outage.
  */
 export function loopUntilRepair(record: RunRecord): Period | undefined {
   const repairMs = finalRepairMs(record);

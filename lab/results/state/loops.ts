@@ -16,7 +16,10 @@ export interface Loop {
   reason: Quote | undefined;
 }
 
-/** How often the cluster manager retries before it does something else, e.g. Pacemaker's `migration-threshold`. */
+/**
+ * How often the cluster manager retries before it does something else, e.g. Pacemaker's
+ * `migration-threshold`.
+ */
 export interface RetryLimits {
   resource: number;
   fencing: number;
@@ -25,7 +28,10 @@ export interface RetryLimits {
 /** A server that resets itself this many times is in a loop, whatever else happens in between. */
 export const resetsInLoop = 3;
 
-/** Any other action is a loop if it fulfils one of these. Many rounds in a short time may be a service that is slow to get ready. */
+/**
+ * Any other action is a loop if it fulfils one of these. Many rounds in a short time may be a service that is
+ * slow to get ready.
+ */
 const loopSizes = [
   { rounds: 10, spanMs: 10_000 },
   { rounds: 5, spanMs: 60_000 },
@@ -47,7 +53,10 @@ const actions: Partial<Record<EventKind, (event: TimelineEvent) => string>> = {
 
 const interruptions: readonly EventKind[] = ['address-removed', 'unmounted', 'demoted', 'grace-begun'];
 
-/** Returns true for what servers and fence devices do. Log lines, and what clients and the network do, are not actions. */
+/**
+ * Returns true for what servers and fence devices do. Log lines, and what clients and the network do, are not
+ * actions.
+ */
 export function isClusterAction({ source, kind }: TimelineEvent): boolean {
   if (kind === 'log' || source === 'lab') return false;
   if (kind in actions || interruptions.includes(kind)) return true;
@@ -103,7 +112,8 @@ export function loopInWords({ round, timesMs, reason }: Loop): string {
 }
 
 function identityOf({ source, node, kind, subject, text }: TimelineEvent): string {
-  // heartbeat runs one script for several resources, such as IPaddr for each address. Only its arguments tell them apart.
+  // heartbeat runs one script for several resources, such as IPaddr for each address. Only its arguments tell
+  // them apart.
   const details = kind === 'resource-starting' ? text : '';
   return JSON.stringify([source, node, kind, subject, details]);
 }

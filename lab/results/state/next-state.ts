@@ -12,7 +12,10 @@ import {
 
 type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) => void;
 
-/** Returns the state after an event. Never modifies `before`, and returns that same object if the event changes nothing. */
+/**
+ * Returns the state after an event. Never modifies `before`, and returns that same object if the event
+ * changes nothing.
+ */
 export function nextState(before: ClusterState, event: TimelineEvent): ClusterState {
   const { kind, node = '', subject = '' } = event;
   const changeNode = changesToNode[kind];
@@ -37,12 +40,16 @@ export function nextState(before: ClusterState, event: TimelineEvent): ClusterSt
 const isVolumeEvent = ({ source, kind }: TimelineEvent): boolean =>
   source === 'drbd' || kind === 'promoted' || kind === 'demoted';
 
-/** Events about addresses count too, because after a boot DRBD reports nothing until the cluster manager starts it. */
+/**
+ * Events about addresses count too, because after a boot DRBD reports nothing until the cluster manager
+ * starts it.
+ */
 const isFromMonitor = (event: TimelineEvent): boolean =>
   isVolumeEvent(event) || (event.kind.startsWith('address-') && event.source === 'kernel');
 
 function markWatched(server: ServerState): void {
-  // A rebooting server counts as `booting` while it is still shutting down and logging, so its events do not prove that it is back.
+  // A rebooting server counts as `booting` while it is still shutting down and logging, so its events do not
+  // prove that it is back.
   if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
   server.watched = true;
 }
@@ -53,7 +60,10 @@ function losePower(server: ServerState, power: 'down' | 'booting'): void {
     Object.assign(replica, { primary: false, connection: 'Off', volumes: {} });
 }
 
-/** Records that the latest fault took the server down. After `reset` or `reboot`, the server boots again immediately. */
+/**
+ * Records that the latest fault took the server down. After `reset` or `reboot`, the server boots again
+ * immediately.
+ */
 function goDown(server: ServerState): void {
   server.downBy = server.faults.at(-1) ?? null;
   losePower(server, server.downBy === 'reset' || server.downBy === 'reboot' ? 'booting' : 'down');
@@ -74,7 +84,10 @@ const markServing: Change = (server) => {
   if (server.power === 'up') Object.assign(server, { serves: true, joining: null, started: true });
 };
 
-/** How each kind of event changes the server on which it happened. For fault events, `subject` is the name of the fault. */
+/**
+ * How each kind of event changes the server on which it happened. For fault events, `subject` is the name of
+ * the fault.
+ */
 const changesToNode: Partial<Record<string, Change>> = {
   'fault-injected': (server, { subject = '' }) => {
     server.faults.push(subject);
@@ -86,7 +99,8 @@ const changesToNode: Partial<Record<string, Change>> = {
       losePower(server, 'down'); // Its console shows that it has crashed or halted itself.
     else if (server.power === 'up' && hasFault(server)) goDown(server);
   },
-  // `node-lost` can have a time just before the fault, and the handler above then ignores it. In that case, mark the server down here.
+  // `node-lost` can have a time just before the fault, and the handler above then ignores it. In that case,
+  // mark the server down here.
   'fault-proven': (server) => {
     if (server.power === 'up' && hasFault(server) && ['halt', 'reboot'].includes(server.faults.at(-1) ?? ''))
       goDown(server);
@@ -177,7 +191,8 @@ function updateReplica(server: ServerState, { source, kind, subject = '', drbd =
   if (kind === 'promoted') Object.assign(server, { joining: null, started: true });
   if (kind === 'promoted' || kind === 'demoted') replica.primary = kind === 'promoted';
   if (kind === 'demoted' && !isPrimary(server)) server.serves = false;
-  // If the source is `kernel`, a shared disk was mounted or unmounted. It has no replication link, so it always counts as connected.
+  // If the source is `kernel`, a shared disk was mounted or unmounted. It has no replication link, so it
+  // always counts as connected.
   if (source === 'kernel') replica.connection = 'Connected';
   if (object === 'connection')
     replica.connection = change === 'destroy' ? 'Off' : (connection ?? replica.connection);
@@ -187,7 +202,8 @@ function updateReplica(server: ServerState, { source, kind, subject = '', drbd =
 function updateVolume(replica: ReplicaState, drbd: NonNullable<TimelineEvent['drbd']>): void {
   const { change, object, volume, disk, 'peer-disk': peerDisk, replication } = drbd;
   if (volume === undefined || !/^\d+$/.test(volume)) return;
-  // DRBD detaches its disk whenever it is stopped. The data is intact, so reset the volume's state, as after a power loss.
+  // DRBD detaches its disk whenever it is stopped. The data is intact, so reset the volume's state, as after
+  // a power loss.
   if (change === 'destroy' && object === 'device') replica.volumes[volume] = {};
   replica.volumes[volume] = {
     ...replica.volumes[volume],
@@ -197,7 +213,10 @@ function updateVolume(replica: ReplicaState, drbd: NonNullable<TimelineEvent['dr
   };
 }
 
-/** Marks a replica as behind when a primary can write without it, and clears the mark once it is in sync again. */
+/**
+ * Marks a replica as behind when a primary can write without it, and clears the mark once it is in sync
+ * again.
+ */
 function updateBehindSince({ servers }: ClusterState, atMs: number): void {
   const all = Object.values(servers).flatMap(({ replicas }) => Object.entries(replicas));
   for (const [resource, replica] of all) {
@@ -206,7 +225,8 @@ function updateBehindSince({ servers }: ClusterState, atMs: number): void {
     const isReplicating = Object.values(replica.volumes).some(
       ({ replication }) => replication === 'Established',
     );
-    // A server may not have noticed yet that its peer has disconnected, so the peer must report `Connected` too.
+    // A server may not have noticed yet that its peer has disconnected, so the peer must report `Connected`
+    // too.
     const hasPeer = all.some(
       ([name, each]) => name === resource && each !== replica && each.connection === 'Connected',
     );

@@ -3,9 +3,10 @@ import { couldServe, isBehind, runningServers, type ClusterState } from './clust
 import { blindPeriods, periodsOf, type Period, type StateChange } from './history.ts';
 
 /**
- * Returns the seconds of a stall in which no server could safely take over: each running server either lacked acknowledged writes, or had
- * to wait for its peer to learn whether it did. The cluster is not to blame for this time. It is to blame after a split brain, when no
- * replica has all writes, and after it has fenced a server that could have served. Such time is not included.
+ * Returns the seconds of a stall in which no server could safely take over: each running server either lacked
+ * acknowledged writes, or had to wait for its peer to learn whether it did. The cluster is not to blame for
+ * this time. It is to blame after a split brain, when no replica has all writes, and after it has fenced a
+ * server that could have served. Such time is not included.
  */
 export function secondsWithoutSafeServer(
   history: readonly StateChange[],
@@ -27,8 +28,9 @@ export function secondsWithoutSafeServer(
 }
 
 /**
- * Returns the servers with current data that the cluster itself has taken down, by fencing or by a reset, and that have not rejoined
- * yet. The cluster is to blame for their absence, unless a fault has taken them down since.
+ * Returns the servers with current data that the cluster itself has taken down, by fencing or by a reset, and
+ * that have not rejoined yet. The cluster is to blame for their absence, unless a fault has taken them down
+ * since.
  * @param sinceMs a server has current data if it has all writes from before this time
  */
 export function takenDownByCluster(
@@ -56,7 +58,10 @@ function takesDown({ before, state }: StateChange, name: string): boolean {
   return hasStopped || isKeptDown;
 }
 
-/** Returns the running servers that have all writes from before `sinceMs`, and that no operator has taken out of the cluster. */
+/**
+ * Returns the running servers that have all writes from before `sinceMs`, and that no operator has taken out
+ * of the cluster.
+ */
 export function serversThatCouldServe(state: ClusterState, sinceMs: number): string[] {
   return runningServers(state, (server) => couldServe(server, sinceMs));
 }

@@ -13,7 +13,8 @@ export interface RunFiles {
 }
 
 /**
- * Lists the files of a run that have to be copied: all except unfinished ones and its summary, which is created again.
+ * Lists the files of a run that have to be copied: all except unfinished ones and its summary, which is
+ * created again.
  * @throws UsageError for a link or a device
  */
 export async function filesOfRun(directory: string): Promise<RunFiles> {

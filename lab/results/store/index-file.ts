@@ -64,8 +64,8 @@ export async function appendToIndex(folder: string, entries: readonly IndexEntry
 }
 
 /**
- * Replaces the index. The caller must hold the index lock. An existing file that does not look like an index may belong to the
- * user, so it is renamed to index.jsonl.old.
+ * Replaces the index. The caller must hold the index lock. An existing file that does not look like an index
+ * may belong to the user, so it is renamed to index.jsonl.old.
  */
 export async function writeIndex(folder: string, entries: readonly IndexEntry[]): Promise<void> {
   const file = join(folder, indexFile);

@@ -7,15 +7,16 @@ export const latestLink = 'latest';
 const newLink = '.latest.new';
 
 /**
- * Points `latest` to a run, or removes the link if there is none. Does nothing where links are impossible, or if the user has a file
- * or folder with this name.
+ * Points `latest` to a run, or removes the link if there is none. Does nothing where links are impossible, or
+ * if the user has a file or folder with this name.
  */
 export async function linkLatest(folder: string, run: string | undefined): Promise<void> {
   const link = join(folder, latestLink);
   const present = await lstat(link).catch(() => undefined);
   if (present?.isSymbolicLink() === false) return;
   try {
-    // Windows needs privileges for any link but a junction, and cannot rename a junction over another, so remove the old link first.
+    // Windows needs privileges for any link but a junction, and cannot rename a junction over another, so
+    // remove the old link first.
     if (run === undefined || process.platform === 'win32') await rm(link, { force: true });
     if (run === undefined) return;
     await rm(join(folder, newLink), { force: true });

@@ -41,9 +41,10 @@ interface Source {
 }
 
 /**
- * Copies the runs of several results folders into one and joins the shards of each night. Everything is checked before anything is
- * copied. Merging twice has no further effect.
- * @throws UsageError if a different run or night would be overwritten; HostError if the target cannot be written
+ * Copies the runs of several results folders into one and joins the shards of each night. Everything is
+ * checked before anything is copied. Merging twice has no further effect.
+ * @throws UsageError if a different run or night would be overwritten; HostError if the target cannot be
+ *   written
  */
 export async function mergeFolders(into: string, folders: readonly string[]): Promise<Merged> {
   const sources: Source[] = [];
@@ -126,7 +127,10 @@ function withEarlierId(night: Night, existing: readonly Night[]): Night {
   return before === undefined ? night : { ...night, id: before.id };
 }
 
-/** Picks the most complete copy of each night. @throws UsageError if no copy contains all runs of the others */
+/**
+ * Picks the most complete copy of each night.
+ * @throws UsageError if no copy contains all runs of the others
+ */
 function mostComplete(copies: readonly Night[]): Night[] {
   const nights = new Map<string, Night>();
   for (const copy of copies) {

@@ -15,7 +15,10 @@ const capturingPrefix = '.capturing-';
 /** Unfinished folders that are older than this are deleted. */
 const leftoverMs = 86_400_000;
 
-/** Deletes runs. Requires the lock of the index. Each folder is renamed first, so that an interruption leaves no partial run. */
+/**
+ * Deletes runs. Requires the lock of the index. Each folder is renamed first, so that an interruption leaves
+ * no partial run.
+ */
 export async function pruneRuns(folder: string, retention: Retention, remove: boolean): Promise<Pruning> {
   const now = new Date();
   const { entries } = await reconcile(folder);
@@ -29,7 +32,8 @@ export async function pruneRuns(folder: string, retention: Retention, remove: bo
     chosen.remove.map(async (each) => ({ ...each, bytes: await sizeOf(join(folder, each.run)) })),
   );
   const staying = entries.filter(({ id }) => !toDelete.has(id));
-  // Delete a night when its last run is deleted. Keep a night that had no runs here: they may be in another folder.
+  // Delete a night when its last run is deleted. Keep a night that had no runs here: they may be in another
+  // folder.
   const emptied = new Set(chosen.remove.map(({ run }) => nightsByRun.get(run)));
   for (const { id } of staying) emptied.delete(nightsByRun.get(id));
   const pruning: Pruning = {
@@ -50,7 +54,8 @@ export async function pruneRuns(folder: string, retention: Retention, remove: bo
 }
 
 /**
- * Returns every run id that appears anywhere in baseline.json. Ignores the schema, so that accepted runs survive format changes.
+ * Returns every run id that appears anywhere in baseline.json. Ignores the schema, so that accepted runs
+ * survive format changes.
  * @throws HostError if it cannot be read
  */
 async function acceptedRuns(folder: string, runs: ReadonlySet<string>): Promise<ReadonlySet<string>> {

@@ -33,7 +33,10 @@ interface Found {
   hasValidFile: boolean;
 }
 
-/** A cache of what each run folder contained: a run, the reason why its record cannot be read, or undefined if it has no record. */
+/**
+ * A cache of what each run folder contained: a run, the reason why its record cannot be read, or undefined if
+ * it has no record.
+ */
 type Inspections = Map<string, Found | string | undefined>;
 
 export interface ReconcileOptions {
@@ -46,8 +49,9 @@ export interface ReconcileOptions {
 }
 
 /**
- * Compares the index with the folders of runs. Runs that the index lacks are added at the end: first those without a sequence in
- * summary.json, sorted by id, then the others by sequence number. So a lost index is restored in its old order, independent of clocks.
+ * Compares the index with the folders of runs. Runs that the index lacks are added at the end: first those
+ * without a sequence in summary.json, sorted by id, then the others by sequence number. So a lost index is
+ * restored in its old order, independent of clocks.
  */
 export async function reconcile(
   folder: string,

@@ -12,7 +12,9 @@ import { replaceFile } from '../../util/files/files.ts';
 export const recordFile = 'record.json';
 /** Samples are stored in a separate, compressed file, because they make up most of a record. */
 export const samplesFile = 'samples.json.gz';
-/** This limit exceeds what two clients write in a day at 10 ms intervals, so a larger file cannot be from lab. */
+/**
+ * This limit exceeds what two clients write in a day at 10 ms intervals, so a larger file cannot be from lab.
+ */
 const maxSampleBytes = 1024 * 1024 * 1024;
 
 /** A record on disk, with the name of the file of samples instead of the samples. */
@@ -39,7 +41,10 @@ export async function writeRecord(
   await replaceRecordJson(directory, record, { flush });
 }
 
-/** Replaces record.json atomically, and leaves the samples alone. If it fails, the folder still has the previous record. */
+/**
+ * Replaces record.json atomically, and leaves the samples alone. If it fails, the folder still has the
+ * previous record.
+ */
 export async function replaceRecordJson(
   directory: string,
   record: RunRecord,
@@ -49,7 +54,10 @@ export async function replaceRecordJson(
   await replaceFile(join(directory, recordFile), `${JSON.stringify(bare)}\n`, { flush });
 }
 
-/** Reads a record and its samples. @throws InfrastructureError with the file that is missing, damaged or of a newer schema */
+/**
+ * Reads a record and its samples.
+ * @throws InfrastructureError with the file that is missing, damaged or of a newer schema
+ */
 export async function readRecordFile(file: string): Promise<RunRecord> {
   let json: unknown;
   try {

@@ -12,8 +12,9 @@ export interface Protection {
 type Chosen = Record<'remove' | 'protected', { run: string; why: string }[]>;
 
 /**
- * Chooses the runs to delete: those that meet all conditions, except accepted runs and runs of the newest nights. To survive clock changes,
- * a run is never considered older than the runs added before it, and start times in the future are ignored.
+ * Chooses the runs to delete: those that meet all conditions, except accepted runs and runs of the newest
+ * nights. To survive clock changes, a run is never considered older than the runs added before it, and start
+ * times in the future are ignored.
  * @param runs in the order in which they were added
  */
 export function chooseRuns(

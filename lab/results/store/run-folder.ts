@@ -28,11 +28,17 @@ const SummaryFileSchema = z.looseObject({
 
 interface SummaryFileContent {
   sequence: number | undefined;
-  /** undefined if the summary is missing, was written by an incompatible version of lab, or belongs to another record. */
+  /**
+   * undefined if the summary is missing, was written by an incompatible version of lab, or belongs to another
+   * record.
+   */
   summary: RunSummary | undefined;
 }
 
-/** Writes the folder of a run and renames it when it is complete. @throws HostError; no partial folder is left behind */
+/**
+ * Writes the folder of a run and renames it when it is complete.
+ * @throws HostError; no partial folder is left behind
+ */
 export async function writeRun(
   folder: string,
   record: RunRecord,
@@ -62,7 +68,10 @@ function resultOf(record: RunRecord): string {
   return seconds === null ? record.verdict : `${record.verdict}, worst stall ${seconds.toFixed(1)} s`;
 }
 
-/** Lists the folders that may hold a run. Skips sweeps, `nights`, and hidden folders such as half-written runs. */
+/**
+ * Lists the folders that may hold a run. Skips sweeps, `nights`, and hidden folders such as half-written
+ * runs.
+ */
 export async function runFolders(folder: string): Promise<string[]> {
   const names = await foldersIn(folder);
   return names.filter((name) => !name.startsWith('.') && !name.startsWith('sweep-') && name !== 'nights');

@@ -27,7 +27,8 @@ export function noTakeoverBudget({ outageMs, outageEnds = 'fault-lifted' }: Outa
     const ownPhase = outageEnds === 'service-restarted' ? 'restart' : 'outage';
     const phases = outageEnds === 'service-started' ? startPhases : [ownPhase];
     terms.push({ name: 'outage', seconds, from: outageCauses[outageEnds], phases });
-    // Allow for TCP back-off, except after `replication-lost`: the server kept its connections, and answers at once.
+    // Allow for TCP back-off, except after `replication-lost`: the server kept its connections, and answers
+    // at once.
     if (outageEnds !== 'replication-lost') terms.push(retransmissionTerm(seconds));
   }
   terms.push({

@@ -20,13 +20,15 @@ const reports: Readonly<Record<string, { ends: string; of: HoldingPeriod['of'] }
 /**
  * Returns the periods in which each node held the service, as seen in four ways.
  *
- * `address`, `announcement` and `service` come from frames: which node sends from a service address, which MAC address ARP gives for it,
- * and which node sends data from the port of the service. The observer reports only changes, so each event begins a holding period and ends
- * the previous one.
- * - A holder that returns within `mergeMs` is assumed to have held on in between, so its holding period overlaps the other's. This does
- *   not apply if its own kernel reports that it gave up the address.
- * - A holder that was seen only briefly during another holding period is assumed to have held on for `mergeMs`.
- * - A node that holds the address but sends nothing is not seen. Events from its kernel, if there are any, take precedence.
+ * `address`, `announcement` and `service` come from frames: which node sends from a service address, which
+ * MAC address ARP gives for it, and which node sends data from the port of the service. The observer reports
+ * only changes, so each event begins a holding period and ends the previous one.
+ * - A holder that returns within `mergeMs` is assumed to have held on in between, so its holding period
+ *   overlaps the other's. This does not apply if its own kernel reports that it gave up the address.
+ * - A holder that was seen only briefly during another holding period is assumed to have held on for
+ *   `mergeMs`.
+ * - A node that holds the address but sends nothing is not seen. Events from its kernel, if there are any,
+ *   take precedence.
  *
  * `replica` comes from the `promoted` and `demoted` events of the nodes.
  *

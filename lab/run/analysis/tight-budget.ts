@@ -4,17 +4,20 @@ import type { Timing } from '../../stack/prediction.ts';
 import { sum } from '../../results/figures.ts';
 
 /**
- * Lowers a budget to 2 × (downtime + the longest wait for a client's retry). Used in virtual time, which needs no margin for slow hosts.
- * The downtime is the measured time without service, plus the amount by which each cluster timer can vary. It is capped at the normal
- * budget minus its allowance for the clients' retries.
- * @param timings one entry for each way in which the cluster may react to the fault, with the expected one first
+ * Lowers a budget to 2 × (downtime + the longest wait for a client's retry). Used in virtual time, which
+ * needs no margin for slow hosts. The downtime is the measured time without service, plus the amount by which
+ * each cluster timer can vary. It is capped at the normal budget minus its allowance for the clients'
+ * retries.
+ * @param timings one entry for each way in which the cluster may react to the fault, with the expected one
+ *   first
  */
 export function tightBudget(
   { budget, phases }: Pick<Window, 'budget' | 'phases'>,
   timings: readonly Timing[],
 ): Window['budget'] {
-  // Every phase is downtime, except those that only wait for the client. 'write' counts too, because it waits for the server. If the
-  // end of a takeover phase was not seen, that phase is included in the next one, which then counts as well.
+  // Every phase is downtime, except those that only wait for the client. 'write' counts too, because it waits
+  // for the server. If the end of a takeover phase was not seen, that phase is included in the next one,
+  // which then counts as well.
   const isDowntime = ({ name, includes: mergedPhases }: Phase): boolean =>
     !isClientPhase(name) || name === 'write' || !mergedPhases.every(isClientPhase);
   // Once the cluster has done its part, time that nothing explains must not raise the limit.
@@ -32,7 +35,8 @@ export function tightBudget(
   );
   const roundUpToTenths = (seconds: number): number => Math.ceil(seconds * 10) / 10;
   const downtime = roundUpToTenths(Math.min(measured + slack, maxDowntime));
-  // For each possible reaction, calculate how long clients may need to resume after this downtime, and take the maximum.
+  // For each possible reaction, calculate how long clients may need to resume after this downtime, and take
+  // the maximum.
   const retries = roundUpToTenths(
     Math.max(...timings.map(({ clients }) => (clients.expectedSeconds ?? clients.mostSeconds)(downtime))),
   );

@@ -14,7 +14,8 @@ export interface PacemakerView {
 const timeoutMs = 30_000;
 
 /**
- * Reads Pacemaker's view of the cluster from the first server that answers. The CIB itself is not kept, because it may contain secrets.
+ * Reads Pacemaker's view of the cluster from the first server that answers. The CIB itself is not kept,
+ * because it may contain secrets.
  * @param addresses for each of these services that does not run, the scheduler is asked why
  */
 export async function askPacemaker(

@@ -76,7 +76,9 @@ export interface Failure {
   elements: Element[];
 }
 
-/** The exit codes of a probe that has merely found the resource running, or promoted (OCF Resource Agent API). */
+/**
+ * The exit codes of a probe that has merely found the resource running, or promoted (OCF Resource Agent API).
+ */
 const runningCodes = ['0', '8'];
 
 const isHarmlessProbe = (operation: Element): boolean =>

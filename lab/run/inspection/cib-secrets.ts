@@ -15,11 +15,17 @@ function hasSecretName(pair: Element): boolean {
   return withoutSecrets(example) !== example;
 }
 
-/** Returns the value of a parameter or an attribute. A secret is replaced as a whole, because it may contain spaces and quotes. */
+/**
+ * Returns the value of a parameter or an attribute. A secret is replaced as a whole, because it may contain
+ * spaces and quotes.
+ */
 export const publicValueOf = (pair: Element): string =>
   hasSecretName(pair) ? secretStandIn : withoutSecrets(attribute(pair, 'value'));
 
-/** Returns the exit reason of an agent without secrets. It may quote the parameters of its resource without their names. */
+/**
+ * Returns the exit reason of an agent without secrets. It may quote the parameters of its resource without
+ * their names.
+ */
 export function publicReason(reason: string, resourceId: string, cib: Element): string {
   const device = descendantsOf(cib, 'primitive').find(
     (each) => attribute(each, 'id') === resourceId && isFenceDevice(each),

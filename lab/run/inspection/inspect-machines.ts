@@ -11,9 +11,15 @@ export type InspectedMachine = Pick<Machine, 'name' | 'exec'>;
 export interface InspectionTarget {
   machine: InspectedMachine;
   isServer: boolean;
-  /** The addresses that it must reach: those of the clients for a server, and those of the service for a client. */
+  /**
+   * The addresses that it must reach: those of the clients for a server, and those of the service for a
+   * client.
+   */
   peers: readonly string[];
-  /** When the healthy cluster was inspected, on the machine's own clock. Files that have changed since then are listed. */
+  /**
+   * When the healthy cluster was inspected, on the machine's own clock. Files that have changed since then
+   * are listed.
+   */
   healthyAtSeconds?: number | undefined;
 }
 
@@ -39,7 +45,10 @@ export async function inspectMachines(
   return Object.fromEntries(results.flat());
 }
 
-/** Runs the commands of all questions at once. A question whose command fails or does not end in time gets no answer. */
+/**
+ * Runs the commands of all questions at once. A question whose command fails or does not end in time gets no
+ * answer.
+ */
 export async function ask(
   machine: InspectedMachine,
   questions: Questions,
@@ -66,7 +75,10 @@ function keptLines(lines: readonly string[]): string[] {
   return [...new Set(distinct.map((line) => withoutSecrets(line).slice(0, maxLineLength)))];
 }
 
-/** Leaves out an answer that is too long, because the lines that are cut off would seem to be gone. Changed files are only ever added. */
+/**
+ * Leaves out an answer that is too long, because the lines that are cut off would seem to be gone. Changed
+ * files are only ever added.
+ */
 export function keptAnswers(answers: Answers): Answers {
   const whole = Object.entries(answers).filter(
     ([topic, lines]) => topic === 'file' || new Set(lines).size <= maxLinesPerTopic,

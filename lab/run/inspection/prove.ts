@@ -9,7 +9,9 @@ import type { Proof } from '../../results/cluster/inspection.ts';
 import { parseXml } from './parse-xml.ts';
 import { suspectsIn, type Removable } from './suspects.ts';
 
-/** Gives a CIB to Pacemaker's scheduler, and returns the output of `crm_simulate --simulate --output-as=xml`. */
+/**
+ * Gives a CIB to Pacemaker's scheduler, and returns the output of `crm_simulate --simulate --output-as=xml`.
+ */
 export type Simulate = (cib: string) => Promise<string>;
 
 /** Each question to the scheduler takes a quarter of a second in the guest. */
@@ -17,9 +19,10 @@ const maxSuspects = 16;
 const maxProofs = 2;
 
 /**
- * Finds out what keeps a service from running: the scheduler gets the CIB without one suspect after another, until it starts the service.
- * Returns nothing if the scheduler regards the service as running, is about to start it, or does not start it without any suspect.
- * It also returns nothing if the scheduler fails to answer a question, because a suspect might then be blamed wrongly.
+ * Finds out what keeps a service from running: the scheduler gets the CIB without one suspect after another,
+ * until it starts the service. Returns nothing if the scheduler regards the service as running, is about to
+ * start it, or does not start it without any suspect. It also returns nothing if the scheduler fails to
+ * answer a question, because a suspect might then be blamed wrongly.
  * @param address identifies the service
  */
 export async function proveWhyStopped(cib: Element, address: string, simulate: Simulate): Promise<Proof[]> {

@@ -1,7 +1,10 @@
 import type { Topic } from '../../results/cluster/inspection.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
-/** A command that only reads and exits with 0, and a function that reduces its output to what stays the same on a healthy machine. */
+/**
+ * A command that only reads and exits with 0, and a function that reduces its output to what stays the same
+ * on a healthy machine.
+ */
 export interface Question {
   command: string;
   read: (lines: readonly string[]) => string[];
@@ -104,8 +107,9 @@ function linkOf(line: string): string[] {
 }
 
 /**
- * Returns one line for each rule, after its hook, e.g. `input: tcp dport 2049 drop`. A chain without a hook is named instead, and
- * so is the family of a table that does not filter IPv4: `chain web: tcp dport 80 drop`, `ip6 input: tcp dport 80 drop`.
+ * Returns one line for each rule, after its hook, e.g. `input: tcp dport 2049 drop`. A chain without a hook
+ * is named instead, and so is the family of a table that does not filter IPv4:
+ * `chain web: tcp dport 80 drop`, `ip6 input: tcp dport 80 drop`.
  */
 export function firewallRules(lines: readonly string[]): string[] {
   const rules: string[] = [];

@@ -9,7 +9,10 @@ export interface Removable {
   elements: Element[];
 }
 
-/** The options that can keep a resource from starting (Pacemaker Explained: Cluster-Wide Configuration, Nodes, Resources). */
+/**
+ * The options that can keep a resource from starting (Pacemaker Explained: Cluster-Wide Configuration, Nodes,
+ * Resources).
+ */
 const blockingProperty =
   /^(?:maintenance-mode|stop-all-resources|symmetric-cluster|placement-strategy|node-health-strategy|shutdown-lock|target-role|is-managed)$/;
 const blockingNodeAttribute = /^(?:standby|maintenance|#health.*)$/;
@@ -17,7 +20,9 @@ const blockingMetaAttribute =
   /^(?:target-role=(?:stopped|slave|unpromoted)|is-managed=(?:false|no|off|0)|maintenance=(?:true|yes|on|1))$/i;
 const harmlessValue = /^(?:off|false|no|0|green)$/i;
 
-/** Lists what may keep a service from running. What an operator is most likely to have overlooked comes first. */
+/**
+ * Lists what may keep a service from running. What an operator is most likely to have overlooked comes first.
+ */
 export function suspectsIn(cib: Element): Removable[] {
   const fenceDevices = descendantsOf(cib, 'primitive')
     .filter(isFenceDevice)
@@ -79,7 +84,10 @@ function locations(cib: Element): Removable[] {
     .map((constraint) => removableConstraint('location', constraint));
 }
 
-/** Leaves out the constraints that tie a service to its promoted disk. It would start without them, but without its data. */
+/**
+ * Leaves out the constraints that tie a service to its promoted disk. It would start without them, but
+ * without its data.
+ */
 function dependencies(cib: Element): Removable[] {
   const needsPromotion = (constraint: Element): boolean =>
     [constraint, ...descendantsOf(constraint, 'resource_set')].some(({ attributes }) =>

@@ -12,13 +12,22 @@ import { readClientFiles } from './client-files.ts';
 
 /** The user's own client and the load, on all clients. They run beside the built-in writers. */
 export interface Applications {
-  /** One writer for each application on each client. `Stage.writerReturns` restarts them after a reboot of the client. */
+  /**
+   * One writer for each application on each client. `Stage.writerReturns` restarts them after a reboot of the
+   * client.
+   */
   readonly writers: readonly RunningWriter[];
   /** @throws InfrastructureError if an application never succeeds */
   start(signal: AbortSignal): Promise<void>;
-  /** Makes the load write without pauses for a second, and returns when each client is in the middle of a write. */
+  /**
+   * Makes the load write without pauses for a second, and returns when each client is in the middle of a
+   * write.
+   */
   untilMidWrite(signal: AbortSignal): Promise<void>;
-  /** Waits until each application succeeds again, stops it, and verifies its data. Waits are shorter if the service is down. */
+  /**
+   * Waits until each application succeeds again, stops it, and verifies its data. Waits are shorter if the
+   * service is down.
+   */
   conclude(isServiceUp: boolean, signal: AbortSignal): Promise<void>;
   stop(): Promise<Application[]>;
 }
@@ -151,7 +160,10 @@ async function waitAtMost(
 const fileKib = 4;
 const loadPath = '"$LAB_DIRECTORY/load-$LAB_CLIENT"';
 
-/** The background loads. Each call overwrites the previous call's data, so the disk never fills up. They need only coreutils. */
+/**
+ * The background loads. Each call overwrites the previous call's data, so the disk never fills up. They need
+ * only coreutils.
+ */
 const loads = {
   stream: {
     rates: { emulated: 1024, native: 8192 },

@@ -17,7 +17,10 @@ export type RepeatedCommand = Pick<Application, 'kind' | 'client' | 'bytes'> & {
 
 export type Caller = Awaited<ReturnType<typeof startCaller>>;
 
-/** Calls a command repeatedly on a client. `result` is complete after `stop`, which returns the successful calls' indexes. */
+/**
+ * Calls a command repeatedly on a client. `result` is complete after `stop`, which returns the successful
+ * calls' indexes.
+ */
 export async function startCaller(lab: Lab, job: RepeatedCommand, runStartMs: number) {
   const { kind, client, bytes, command, intervalMs, environment } = job;
   const samples: Application['samples'] = { intervalMs, dueMs: [], startMs: [], endMs: [], error: [] };

@@ -6,12 +6,18 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 const limits = { entries: 200, mib: 16 };
 
 interface ClientFile {
-  /** Relative to the command's working folder in the guest. It includes the name of a copied folder, e.g. `scripts/run.sh`. */
+  /**
+   * Relative to the command's working folder in the guest. It includes the name of a copied folder, e.g.
+   * `scripts/run.sh`.
+   */
   path: string;
   content: Buffer;
 }
 
-/** Reads the files of the user's own client. @throws UsageError if a file is missing, or there are too many */
+/**
+ * Reads the files of the user's own client.
+ * @throws UsageError if a file is missing, or there are too many
+ */
 export async function readClientFiles(settings: Settings, cwd: string): Promise<ClientFile[]> {
   const files: ClientFile[] = [];
   let [entries, bytes] = [0, 0];
@@ -41,7 +47,9 @@ export async function readClientFiles(settings: Settings, cwd: string): Promise<
   return files;
 }
 
-/** Removes a byte order mark and Windows line endings from a script, because Linux could not run it otherwise. */
+/**
+ * Removes a byte order mark and Windows line endings from a script, because Linux could not run it otherwise.
+ */
 function normalizeScript(path: string, content: Buffer): Buffer {
   const text = content.toString('latin1').replace(/^\xEF\xBB\xBF/, '');
   const isScript = text.startsWith('#!') || path.endsWith('.sh');

@@ -5,7 +5,9 @@ import { waitFor, type PollResult } from '../../util/time/wait.ts';
 import { clientProgram } from './client-program.ts';
 import type { LockTry } from './nfs-lock.ts';
 
-/** The interval between attempts to get the lock. Each attempt only costs a few small requests to the server. */
+/**
+ * The interval between attempts to get the lock. Each attempt only costs a few small requests to the server.
+ */
 const tryEveryMs = 5000;
 /** The programs end after this many seconds, even if nobody stops them. */
 const lifetimeSeconds = 3600;
@@ -34,7 +36,10 @@ interface LockHolder extends LockProgram {
 /** The client that tries to get the lock. */
 interface LockContender extends LockProgram {
   readonly tries: readonly LockTry[];
-  /** Starts a new attempt, after any attempt in progress. Returns null if the program exits meanwhile. @throws TimeoutError */
+  /**
+   * Starts a new attempt, after any attempt in progress. Returns null if the program exits meanwhile.
+   * @throws TimeoutError
+   */
   tryNow(timeoutMs: number, signal: AbortSignal): Promise<LockTry | null>;
 }
 
@@ -88,7 +93,8 @@ export async function startLockContender(
     tries,
     tryNow: (timeoutMs, signal) => {
       const askedMs = labClock.nowMs() - runStartMs - clockToleranceMs;
-      // Skip the attempts that are already answered, because the clock tolerance could otherwise match one of them.
+      // Skip the attempts that are already answered, because the clock tolerance could otherwise match one of
+      // them.
       const answered = tries.length;
       command.write('try\n');
       const newAttempt = (): LockTry | null | undefined =>
@@ -114,7 +120,10 @@ function programOf(command: RunningCommand, runStartMs: number): LockProgram {
   };
 }
 
-/** Parses a line of output: `H` (lock taken), `R` (released) or `T` (attempt). Times are on the client's monotonic clock. */
+/**
+ * Parses a line of output: `H` (lock taken), `R` (released) or `T` (attempt). Times are on the client's
+ * monotonic clock.
+ */
 export function parseLockLine(
   line: string,
 ): { what: 'H' | 'R' | 'T'; startMs: number; endMs: number; result: string } | undefined {
@@ -128,7 +137,10 @@ function commandFor(name: 'lock-holder' | 'lock-contender', machine: Machine, pa
   return `exec ${perlCommand(clientProgram(name), machine.name, path, tryEveryMs, lifetimeSeconds)}`;
 }
 
-/** Converts a time of the client's clock to host time. Returns the line's arrival time if the clock was not read yet. */
+/**
+ * Converts a time of the client's clock to host time. Returns the line's arrival time if the clock was not
+ * read yet.
+ */
 function toHostMs(machine: Machine, guestMs: number, hostMs: number): number {
   return machine.monotonicClock.toHost(guestMs)?.hostMs ?? hostMs;
 }

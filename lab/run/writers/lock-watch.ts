@@ -9,24 +9,36 @@ import type { Workload } from '../../stack.ts';
 
 /** Holds a lock on one client, and tries to get it on another one until the end of the run. */
 export interface LockWatch {
-  /** The contender tries a last time, the holder releases the lock, and the contender tries again. `timeoutMs` applies to each step. */
+  /**
+   * The contender tries a last time, the holder releases the lock, and the contender tries again. `timeoutMs`
+   * applies to each step.
+   */
   conclude(options: { timeoutMs: number; signal: AbortSignal }): Promise<void>;
   /** Ends both programs and returns the result. May be called twice. */
   stop(): Promise<NfsLock>;
 }
 
-/** Starts the lock test, and returns when the lock is held or could not be taken. `runStartMs` is when the run began. */
+/**
+ * Starts the lock test, and returns when the lock is held or could not be taken. `runStartMs` is when the run
+ * began.
+ */
 export type StartLockWatch = (
   lab: Lab,
   workload: Workload,
   at: { runStartMs: number; signal: AbortSignal },
 ) => Promise<LockWatch>;
 
-/** How long to wait for the first lock. A server grants none in its grace period of 90 s, which may have just begun on a fast host. */
+/**
+ * How long to wait for the first lock. A server grants none in its grace period of 90 s, which may have just
+ * begun on a fast host.
+ */
 const lockTimeoutMs = 120_000;
 const stopTimeoutMs = 3000;
 
-/** Starts the NFS lock test: the first client locks a file on the export, and the second keeps trying to lock it too. */
+/**
+ * Starts the NFS lock test: the first client locks a file on the export, and the second keeps trying to lock
+ * it too.
+ */
 export const startLockWatch: StartLockWatch = async (lab, workload, { runStartMs, signal }) => {
   const [first, second] = clientsOf(lab.topology).map(({ name }) => lab.machine(name));
   if (workload.kind !== 'nfs-append' || first === undefined) return nothingToWatch;

@@ -1,7 +1,10 @@
 import type { NfsLock } from '../../results/record.ts';
 import { inSeconds } from '../../results/figures.ts';
 
-/** One attempt by the second client (the contender) to take the lock. `disputed` means refused, although F_GETLK reports no holder. */
+/**
+ * One attempt by the second client (the contender) to take the lock. `disputed` means refused, although
+ * F_GETLK reports no holder.
+ */
 export type LockTry = NfsLock['tries'][number];
 
 /** The observations of the lock test. Times are on the clock of the run. */
@@ -28,8 +31,8 @@ export interface LockFacts {
 }
 
 /**
- * Judges the lock. It was kept if the contender was refused until the end, the holder could release it, and the contender then got it.
- * The last step proves that the lock caused the refusals.
+ * Judges the lock. It was kept if the contender was refused until the end, the holder could release it, and
+ * the contender then got it. The last step proves that the lock caused the refusals.
  */
 export function judgeLock(facts: LockFacts): NfsLock {
   const { holder, contender, takenMs, tries, released } = facts;

@@ -6,7 +6,10 @@ import type { HttpPut, Workload } from '../../stack.ts';
 import { clientProgram } from './client-program.ts';
 import { startWriterProgram, type WriterProgram } from './writer.ts';
 
-/** A writer on a block device allocates this much of its file in advance. That is enough for most runs; later records extend the file. */
+/**
+ * A writer on a block device allocates this much of its file in advance. That is enough for most runs; later
+ * records extend the file.
+ */
 const allocatedSectors = 4096;
 
 export const startWriter: StartWriter = (lab, client, workload, runStartMs) => {
@@ -28,7 +31,8 @@ function programFor(
   switch (workload.kind) {
     case 'nfs-append':
     case 'smb-append':
-      return { program: clientProgram('file-writer'), extraArguments: [0] }; // No sectors are allocated in advance.
+      // No sectors are allocated in advance.
+      return { program: clientProgram('file-writer'), extraArguments: [0] };
     case 'block-append':
       return { program: clientProgram('file-writer'), extraArguments: [allocatedSectors] };
     case 'sql-insert': {

@@ -39,8 +39,8 @@ export interface WriterProgram {
 }
 
 /**
- * Starts a writer on a client. It prints a line for each finished operation. The host keeps these lines, so nothing that was
- * acknowledged is forgotten when the client dies.
+ * Starts a writer on a client. It prints a line for each finished operation. The host keeps these lines, so
+ * nothing that was acknowledged is forgotten when the client dies.
  * @param runStartMs when the run began, on `labClock`
  */
 export async function startWriterProgram(
@@ -51,7 +51,10 @@ export async function startWriterProgram(
 ): Promise<RunningWriter & { writeToStdin(text: string): void }> {
   const machine = lab.machine(client);
   const runs: ProgramRun[] = [];
-  /** The numbers of the acknowledged writes. The HTTP writer prints `A <number>` after a PUT, which counts even if its read-back fails. */
+  /**
+   * The numbers of the acknowledged writes. The HTTP writer prints `A <number>` after a PUT, which counts
+   * even if its read-back fails.
+   */
   const confirmed = new Set<number>();
   let running: RunningCommand | undefined;
   let hasExited = false;
@@ -117,7 +120,8 @@ export async function startWriterProgram(
     leave: () => {
       isExitExpected = true;
       const run = runs.at(-1);
-      // The fault may reset the client's clock, so save the present mapping to host time for the samples taken so far.
+      // The fault may reset the client's clock, so save the present mapping to host time for the samples
+      // taken so far.
       if (run !== undefined) run.clock = machine.monotonicClock.copy();
     },
     restart: async () => {
@@ -159,7 +163,10 @@ function onRunClock({ samples, clock }: ProgramRun, client: string, runStartMs: 
   }));
 }
 
-/** Parses `S <sequence> <due> <start> <end> <error or ->`. Times are milliseconds on the client's monotonic clock. */
+/**
+ * Parses `S <sequence> <due> <start> <end> <error or ->`. Times are milliseconds on the client's monotonic
+ * clock.
+ */
 export function parseSample(line: string): GuestSample | undefined {
   const found = /^S (\d+) (\d+\.\d+) (\d+\.\d+) (\d+\.\d+) (-|[A-Z][A-Z0-9]*)$/.exec(line);
   if (found === null) return undefined;

@@ -4,8 +4,8 @@ import { rangesOf } from '../../results/clients/missing-writes.ts';
 import type { ClientResult, ReadBack } from '../../results/record.ts';
 
 /**
- * The length of a record (the line that one write appends), including its newline. A shorter record is torn. The length is small
- * enough that one write appends a whole record.
+ * The length of a record (the line that one write appends), including its newline. A shorter record is torn.
+ * The length is small enough that one write appends a whole record.
  */
 export const recordBytes = 128;
 
@@ -18,13 +18,17 @@ const beforeEachHeader = new RegExp(`(?=${headerPattern.replaceAll(/\?<\w+>/g, '
 interface FoundRecord {
   client: string;
   sequence: number;
-  /** CRC-32 of the payload, or null unless the record is complete and has the payload expected for its client and sequence. */
+  /**
+   * CRC-32 of the payload, or null unless the record is complete and has the payload expected for its client
+   * and sequence.
+   */
   crc: string | null;
 }
 
 /**
- * Returns the payload of a write: `<client>:<sequence>;`, repeated and cut so that the record is `recordBytes` long. A record can
- * therefore be verified without other data, and even a fragment shows which write it is from.
+ * Returns the payload of a write: `<client>:<sequence>;`, repeated and cut so that the record is
+ * `recordBytes` long. A record can therefore be verified without other data, and even a fragment shows which
+ * write it is from.
  */
 export function payloadOf(client: string, sequence: number): string {
   const unit = `${client}:${padded(sequence)};`;
@@ -48,8 +52,8 @@ export function formatRecord(client: string, sequence: number): string {
 }
 
 /**
- * Finds the records in a file's text, in file order and with duplicates. A torn record does not hide the next one, even
- * without a newline between them. Text that is not a record is skipped.
+ * Finds the records in a file's text, in file order and with duplicates. A torn record does not hide the next
+ * one, even without a newline between them. Text that is not a record is skipped.
  */
 export function parseRecords(text: string): FoundRecord[] {
   return text.split(beforeEachHeader).flatMap((piece) => {
@@ -65,8 +69,9 @@ export function parseRecords(text: string): FoundRecord[] {
 type Written = Pick<WriterData, 'client' | 'ledger'>; // `ledger` lists the client's acknowledged writes.
 
 /**
- * Compares a client's acknowledged writes with what each reader (another client or a replica) found. One reader is enough to
- * count a write as lost or damaged. Outdated replicas (`cutOff`) are ignored; if no other reader is left, both counts are null.
+ * Compares a client's acknowledged writes with what each reader (another client or a replica) found. One
+ * reader is enough to count a write as lost or damaged. Outdated replicas (`cutOff`) are ignored; if no other
+ * reader is left, both counts are null.
  */
 export function readBacksOf(
   written: Written,
@@ -93,8 +98,8 @@ export function readBacksOf(
 }
 
 /**
- * Finds the acknowledged writes that are lost (no record at all) or damaged (only torn or altered records, or a wrong CRC). Duplicates
- * and unacknowledged records are ignored.
+ * Finds the acknowledged writes that are lost (no record at all) or damaged (only torn or altered records, or
+ * a wrong CRC). Duplicates and unacknowledged records are ignored.
  */
 function compare(
   { client, ledger: acknowledged }: Written,

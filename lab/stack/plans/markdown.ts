@@ -1,6 +1,9 @@
 import type { Erratum, Plan, PlanSection, PlanStep } from './plan.ts';
 
-/** Renders a plan as a runbook. Secrets are shown as dots, and the errata of the article follow the section that they concern. */
+/**
+ * Renders a plan as a runbook. Secrets are shown as dots, and the errata of the article follow the section
+ * that they concern.
+ */
 export function renderMarkdown(plan: Plan): string {
   const articleSections = new Set(plan.sections.map((section) => section.articleSection));
   const otherErrata = plan.errata.filter((erratum) => !articleSections.has(erratum.section));

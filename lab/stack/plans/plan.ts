@@ -31,8 +31,9 @@ interface StepBase {
   nodes: readonly string[];
   why?: string;
   /**
-   * Commands that a replacement machine in a standalone cluster runs instead of this step. If unset, it runs the step.
-   * The exception is a `run` or `wait` step meant for only one server: such steps create the cluster and its data, so they are skipped.
+   * Commands that a replacement machine in a standalone cluster runs instead of this step. If unset, it runs
+   * the step. The exception is a `run` or `wait` step meant for only one server: such steps create the
+   * cluster and its data, so they are skipped.
    */
   onReplacement?: readonly string[];
   /** True if only measurements need the step. A standalone cluster leaves it out. */
@@ -65,12 +66,18 @@ export interface WaitStep extends StepBase {
   kind: 'wait';
   /** What is awaited, e.g. "DRBD to be Connected". */
   awaited: string;
-  /** A shell command that exits with status 0 when the wait is over. Its output is reported as the current state. */
+  /**
+   * A shell command that exits with status 0 when the wait is over. Its output is reported as the current
+   * state.
+   */
   until: string;
   timeoutMs: number;
   /** Ends the wait early if it cannot succeed. Printed plans only use the time limit. */
   hopeless?: Hopeless;
-  /** A longer wait than this is a sign of trouble, so lab begins to look for a loop in the servers' logs. Default: 30 s. */
+  /**
+   * A longer wait than this is a sign of trouble, so lab begins to look for a loop in the servers' logs.
+   * Default: 30 s.
+   */
   usualMs?: number;
 }
 
@@ -80,8 +87,8 @@ export type Hopeless = (poll: {
   seen: string;
   sameForMs: number;
   /**
-   * Runs a command, and returns its output if it succeeds. Call it only if there is a sign of trouble, because in virtual time an
-   * additional command shifts the timing of everything after it.
+   * Runs a command, and returns its output if it succeeds. Call it only if there is a sign of trouble,
+   * because in virtual time an additional command shifts the timing of everything after it.
    */
   ask: (command: string) => Promise<string | undefined>;
 }) => Promise<{ reason: string; resource?: string } | undefined>;

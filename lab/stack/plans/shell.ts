@@ -4,8 +4,8 @@ import type { FileStep, Plan, PlanSection, PlanStep } from './plan.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /**
- * Renders the steps of one node as a POSIX shell script. Before a step that may depend on other nodes, the script pauses and shows what
- * those nodes must have done.
+ * Renders the steps of one node as a POSIX shell script. Before a step that may depend on other nodes, the
+ * script pauses and shows what those nodes must have done.
  * @throws UsageError with similar names if the plan has no such node
  */
 export function renderShell(plan: Plan, node: string): string {
@@ -72,7 +72,8 @@ function renderSections(sections: readonly PlanSection[], node: string): string[
       const isForThisNode = step.nodes.includes(node);
       // Packages and files do not depend on other nodes.
       const dependsOnOthers = isForThisNode && (step.kind === 'run' || step.kind === 'wait');
-      // If the previous step was for the same set of nodes, each of them continues at its own pace, without a barrier.
+      // If the previous step was for the same set of nodes, each of them continues at its own pace, without a
+      // barrier.
       const continuesWithSameNodes = !hasSkippedStep && step.nodes.join() === previousNodes;
       if (dependsOnOthers && stepsOfOthers.size > 0 && !continuesWithSameNodes) {
         const awaited = [...stepsOfOthers].map(([other, title]) => `"${title}" is done on ${other}`);
@@ -120,7 +121,10 @@ function renderFile(step: FileStep): string {
   ].join('\n');
 }
 
-/** Returns the command that follows "(umask 077; ", with the closing parenthesis. Uses a here-document if the content ends in a newline. */
+/**
+ * Returns the command that follows "(umask 077; ", with the closing parenthesis. Uses a here-document if the
+ * content ends in a newline.
+ */
 function writeCommand(content: string, file: string): string {
   if (!content.endsWith('\n')) return `printf %s ${shellQuote(content)} > ${file})`;
   const lines = content.split('\n');

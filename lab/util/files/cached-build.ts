@@ -12,9 +12,14 @@ export interface CachedBuild<T> {
   id: string;
   /** Name of the folder that the finished build gets; an older one of this name is replaced. */
   target: string;
-  /** The verb in messages such as "building <what>". Also the prefix of the temporary folder: `building-<id>-<random>`. */
+  /**
+   * The verb in messages such as "building <what>". Also the prefix of the temporary folder:
+   * `building-<id>-<random>`.
+   */
   activity: 'building' | 'booting' | 'packing';
-  /** What is being built, e.g. `the Debian 12 image`. Other processes show this while they wait for the build. */
+  /**
+   * What is being built, e.g. `the Debian 12 image`. Other processes show this while they wait for the build.
+   */
   what: string;
   /** Title of the step; shown only when something has to be built. */
   title: string;
@@ -26,7 +31,10 @@ export interface CachedBuild<T> {
   build(folders: { work: string; out: string }, progress: Progress): Promise<void>;
 }
 
-/** Returns the cached build, or builds it while holding a lock. Its folder is renamed to `target` only when it is complete. */
+/**
+ * Returns the cached build, or builds it while holding a lock. Its folder is renamed to `target` only when it
+ * is complete.
+ */
 export async function cachedBuild<T>(
   spec: CachedBuild<T>,
   progress: Progress,

@@ -10,7 +10,10 @@ export async function fileStatsIn(folder: string): Promise<Stats[]> {
   return stats.filter((each) => each !== undefined);
 }
 
-/** Returns the space that a folder takes on the disk. Holes in sparse files, such as disk images, do not count. */
+/**
+ * Returns the space that a folder takes on the disk. Holes in sparse files, such as disk images, do not
+ * count.
+ */
 export async function spaceOf(folder: string): Promise<number> {
   return (await fileStatsIn(folder)).reduce((sum, { blocks }) => sum + blocks * 512, 0);
 }
@@ -21,7 +24,10 @@ export function sizeInWords(bytes: number): string {
   return mib < 1024 ? `${mib.toFixed(0)} MiB` : `${(mib / 1024).toFixed(1)} GiB`;
 }
 
-/** Returns the files that running processes have open, as far as this user may see them. Empty on systems without /proc. */
+/**
+ * Returns the files that running processes have open, as far as this user may see them. Empty on systems
+ * without /proc.
+ */
 export async function openFiles(): Promise<Set<string>> {
   const processes = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
   const files = await Promise.all(

@@ -25,17 +25,24 @@ interface Claim {
   file: string;
   pid: number;
   startTime: string;
-  /** Its host, boot and PID namespace. Undefined on systems without PID namespaces, and in claims by older lab versions. */
+  /**
+   * Its host, boot and PID namespace. Undefined on systems without PID namespaces, and in claims by older lab
+   * versions.
+   */
   place: ProcessPlace | undefined;
-  /** The socket on which the process listens while it is alive. Checked instead of the pid across containers and on Windows. */
+  /**
+   * The socket on which the process listens while it is alive. Checked instead of the pid across containers
+   * and on Windows.
+   */
   socket: string;
 }
 
 /**
- * Takes a lock. Each process that wants the lock creates a claim file next to `file`, named after its pid, start time and place (host, boot
- * and PID namespace). It holds the lock if no other claim belongs to a running process; otherwise it removes its claim. So at most one
- * process gets the lock, and neither a killed process nor a reused pid blocks it. Claim names are unique, so any process can safely delete
- * the claim of a process that has ended.
+ * Takes a lock. Each process that wants the lock creates a claim file next to `file`, named after its pid,
+ * start time and place (host, boot and PID namespace). It holds the lock if no other claim belongs to a
+ * running process; otherwise it removes its claim. So at most one process gets the lock, and neither a killed
+ * process nor a reused pid blocks it. Claim names are unique, so any process can safely delete the claim of a
+ * process that has ended.
  * @param purpose what the holder is doing; shown in the error message of other processes
  * @throws HostError naming the holder, if the lock is still taken after waitMs (default 400)
  */
@@ -51,7 +58,8 @@ export async function holdLock(
     if ('release' in taken) return { ...taken, [Symbol.asyncDispose]: () => taken.release() };
     if (performance.now() >= deadline)
       throw new HostError(`${what} is in use by ${taken.process} (${taken.purpose})`, taken.hint);
-    // Two processes that see each other both give up their claim; a random pause keeps them from colliding again.
+    // Two processes that see each other both give up their claim; a random pause keeps them from colliding
+    // again.
     await pause((waitMs > 1000 ? 200 : 20) * (1 + Math.random()), signal, hostClock);
   }
 }
@@ -86,7 +94,8 @@ async function tryToHold(file: string, mine: Claim, purpose: string): Promise<Lo
   try {
     const holder = await livingHolder(file, mine.place, mine);
     if (holder !== undefined) return holder;
-    // Create the socket before the claim: other containers cannot tell whether the owner of a claim without a socket has ended.
+    // Create the socket before the claim: other containers cannot tell whether the owner of a claim without a
+    // socket has ended.
     if (mine.place !== undefined || process.platform === 'win32')
       closeSocket = await openLivenessSocket(mine.socket);
     await writeClaim(mine.file, purpose);
@@ -101,13 +110,19 @@ async function tryToHold(file: string, mine: Claim, purpose: string): Promise<Lo
   }
 }
 
-/** Creates the claim file. Write errors are ignored, because locking needs only the file name; so `lab prune` works on a full disk. */
+/**
+ * Creates the claim file. Write errors are ignored, because locking needs only the file name; so `lab prune`
+ * works on a full disk.
+ */
 async function writeClaim(file: string, purpose: string): Promise<void> {
   await using claim = await open(file, 'wx', 0o600);
   await claim.writeFile(purpose).catch(() => undefined);
 }
 
-/** Returns the first running process with a claim other than `mine`. Deletes the stale claims and sockets of ended processes. */
+/**
+ * Returns the first running process with a claim other than `mine`. Deletes the stale claims and sockets of
+ * ended processes.
+ */
 async function livingHolder(file: string, here?: ProcessPlace, mine?: Claim): Promise<Holder | undefined> {
   const entries = await readdir(dirname(file));
   const claims = entries.flatMap((entry) => parseClaim(file, entry) ?? []);
@@ -151,7 +166,10 @@ function socketsOf(file: string, entries: readonly string[]): string[] {
     .map((entry) => join(dirname(file), entry));
 }
 
-/** Checks whether the process that made a claim is still running. Returns `unknown` if, e.g., it is on another host. */
+/**
+ * Checks whether the process that made a claim is still running. Returns `unknown` if, e.g., it is on another
+ * host.
+ */
 async function stateOf(
   { pid, startTime, place, socket }: Claim,
   here: ProcessPlace | undefined,
@@ -161,7 +179,8 @@ async function stateOf(
   if (place === undefined || here === undefined || samePlace(place, here))
     return (await isAlive(pid, startTime)) ? 'alive' : 'ended';
   if (place.boot === here.boot) return await checkLiveness(socket);
-  // The boot id differs. On the same host that means a reboot, so the process has ended. Another host cannot be checked.
+  // The boot id differs. On the same host that means a reboot, so the process has ended. Another host cannot
+  // be checked.
   return place.host === here.host ? 'ended' : 'unknown';
 }
 
@@ -193,7 +212,10 @@ async function isAlive(pid: number, startTime: string): Promise<boolean> {
   return now.startTime === '' || startTime === '' || now.startTime === startTime;
 }
 
-/** Reads state and start time (in clock ticks since boot) from /proc/PID/stat, see proc(5). Both are empty if unknown. */
+/**
+ * Reads state and start time (in clock ticks since boot) from /proc/PID/stat, see proc(5). Both are empty if
+ * unknown.
+ */
 async function readProcess(pid: number | 'self'): Promise<{ state: string; startTime: string }> {
   if (process.platform === 'darwin') return await readProcessWithPs(pid === 'self' ? process.pid : pid);
   const text = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
@@ -201,7 +223,10 @@ async function readProcess(pid: number | 'self'): Promise<{ state: string; start
   return { state: fields[0] ?? '', startTime: fields[19] ?? '' };
 }
 
-/** Reads state and start time on systems without /proc. The start time consists of the digits of the date that ps(1) prints. */
+/**
+ * Reads state and start time on systems without /proc. The start time consists of the digits of the date that
+ * ps(1) prints.
+ */
 async function readProcessWithPs(pid: number): ReturnType<typeof readProcess> {
   const options = { env: { LC_ALL: 'C', TZ: 'UTC' }, timeout: 5000 };
   const asking = promisify(execFile)('/bin/ps', ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)], options);

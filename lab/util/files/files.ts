@@ -28,7 +28,9 @@ export function readOrEmpty(file: string): string {
   return unlessThrows(() => readFileSync(file, 'utf8')) ?? '';
 }
 
-/** Replaces a file atomically: others see the old text or the new one. By default, waits until it is on disk. */
+/**
+ * Replaces a file atomically: others see the old text or the new one. By default, waits until it is on disk.
+ */
 export async function replaceFile(
   file: string,
   text: string,
@@ -40,7 +42,10 @@ export async function replaceFile(
   await renameWhenFree(`${file}.new`, file);
 }
 
-/** Renames a file. On Windows this retries for 5 s, because a rename fails while a reader or a virus scanner has either file open. */
+/**
+ * Renames a file. On Windows this retries for 5 s, because a rename fails while a reader or a virus scanner
+ * has either file open.
+ */
 export async function renameWhenFree(from: string, to: string, triesLeft = 50): Promise<void> {
   try {
     await rename(from, to);
@@ -53,7 +58,8 @@ export async function renameWhenFree(from: string, to: string, triesLeft = 50): 
 }
 
 /**
- * Replaces a file that lab wrote earlier, in a folder that may also hold the user's files. A symbolic link is replaced, not followed.
+ * Replaces a file that lab wrote earlier, in a folder that may also hold the user's files. A symbolic link is
+ * replaced, not followed.
  * @throws Error if `isOwn` does not recognise the existing content
  */
 export async function replaceOwnFile(

@@ -3,8 +3,8 @@ import { dirname } from 'node:path';
 import { unlessThrows } from '../errors.ts';
 
 /**
- * Creates a folder and its parents, unless it exists. Node's `recursive` option is not used, because it hangs on file systems that reject
- * mkdir with ENOENT, such as /proc.
+ * Creates a folder and its parents, unless it exists. Node's `recursive` option is not used, because it hangs
+ * on file systems that reject mkdir with ENOENT, such as /proc.
  */
 export async function makeFolder(path: string, { mode = 0o777 }: { mode?: number } = {}): Promise<void> {
   await Promise.resolve().then(() => {

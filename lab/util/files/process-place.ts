@@ -2,7 +2,9 @@ import { readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { shortHash } from '../ids/short-hash.ts';
 
-/** The scope in which a process id is valid: one PID namespace (pid_namespaces(7)) of one boot of one host. */
+/**
+ * The scope in which a process id is valid: one PID namespace (pid_namespaces(7)) of one boot of one host.
+ */
 export interface ProcessPlace {
   host: string;
   boot: string;
@@ -17,7 +19,8 @@ export async function thisPlace(): Promise<ProcessPlace | undefined> {
   try {
     const pids = /\d+/.exec(await readlink('/proc/self/ns/pid'))?.[0];
     const boot = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
-    // Identify the host by name and machine-id together: containers often share a machine-id, and hosts a name, but rarely both.
+    // Identify the host by name and machine-id together: containers often share a machine-id, and hosts a
+    // name, but rarely both.
     const machine = await readFile('/etc/machine-id', 'utf8').catch(() => '');
     if (pids === undefined) return undefined;
     return { host: shortHash(`${hostname()}\n${machine}`, 8), boot: shortHash(boot, 8), pids };

@@ -4,8 +4,8 @@ import { createConnection, createServer } from 'node:net';
 import { basename, dirname } from 'node:path';
 
 /**
- * Listens on a Unix socket (on Windows, a named pipe) for as long as this process lives. Unlike a pid, the socket can be checked from any
- * container on this host that mounts the folder.
+ * Listens on a Unix socket (on Windows, a named pipe) for as long as this process lives. Unlike a pid, the
+ * socket can be checked from any container on this host that mounts the folder.
  * @returns a function that closes the socket; undefined if the file system does not support sockets
  */
 export async function openLivenessSocket(path: string): Promise<(() => Promise<void>) | undefined> {
@@ -25,7 +25,10 @@ export async function openLivenessSocket(path: string): Promise<(() => Promise<v
   };
 }
 
-/** Checks whether the process that created the socket is alive. The result is valid only on the same host, and in the same boot. */
+/**
+ * Checks whether the process that created the socket is alive. The result is valid only on the same host, and
+ * in the same boot.
+ */
 export async function checkLiveness(path: string): Promise<'alive' | 'ended' | 'unknown'> {
   const nobodyListens = process.platform === 'win32' ? 'ENOENT' : 'ECONNREFUSED';
   try {
@@ -40,7 +43,10 @@ export async function checkLiveness(path: string): Promise<'alive' | 'ended' | '
   }
 }
 
-/** Calls `work` with a short path to the socket, through /proc/self/fd, because socket paths are limited to 107 bytes (unix(7)). */
+/**
+ * Calls `work` with a short path to the socket, through /proc/self/fd, because socket paths are limited to
+ * 107 bytes (unix(7)).
+ */
 async function withAddress<T>(path: string, work: (short: string) => Promise<T>): Promise<T> {
   if (process.platform === 'win32') return await work(`\\\\.\\pipe\\lab-${basename(path)}`);
   await using folder = await open(dirname(path), 'r');

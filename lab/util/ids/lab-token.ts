@@ -2,8 +2,8 @@ import { createHash, randomBytes } from 'node:crypto';
 import { hasVirtualTime, labClock } from '../time/lab-clock.ts';
 
 /**
- * Returns a unique hexadecimal token for names and keys inside a lab. In virtual time it is not random, but derived from `purpose` and the
- * lab's clock, so that a replay gets the same token.
+ * Returns a unique hexadecimal token for names and keys inside a lab. In virtual time it is not random, but
+ * derived from `purpose` and the lab's clock, so that a replay gets the same token.
  */
 export function hexToken(purpose: string, bytes: number): string {
   if (!hasVirtualTime()) return randomBytes(bytes).toString('hex');

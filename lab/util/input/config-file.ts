@@ -5,7 +5,8 @@ import { ifExists } from '../files/files.ts';
 const maxBytes = 1024 * 1024;
 
 /**
- * Reads a configuration file as editors save it: UTF-8 or, with a byte-order mark, UTF-16; with any line endings.
+ * Reads a configuration file as editors save it: UTF-8 or, with a byte-order mark, UTF-16; with any line
+ * endings.
  * @param name the file's name, for messages
  * @returns its text with \n as line ending, or undefined if there is no such file
  * @throws UsageError if it cannot be read, is empty, is not a text, or is larger than 1 MiB

@@ -35,7 +35,10 @@ export function schemaProblems(error: z.ZodError): string[] {
   });
 }
 
-/** Summarises an error in one line: the first three problems of a ZodError, or the first line of any other error. */
+/**
+ * Summarises an error in one line: the first three problems of a ZodError, or the first line of any other
+ * error.
+ */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof z.ZodError)) return messageOf(error).split('\n')[0] ?? '';
   const all = schemaProblems(error);
@@ -52,7 +55,9 @@ const types: Readonly<Record<string, string>> = {
   boolean: 'true or false',
 };
 
-/** Rewords zod's own messages about types and values. Messages that our schemas define are returned unchanged. */
+/**
+ * Rewords zod's own messages about types and values. Messages that our schemas define are returned unchanged.
+ */
 export function plainMessage(issue: z.core.$ZodIssue): string {
   if (!issue.message.startsWith('Invalid ')) return issue.message;
   if (issue.message.endsWith('received undefined')) return 'missing';

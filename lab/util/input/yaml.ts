@@ -47,7 +47,10 @@ export function readYaml(
   }
 }
 
-/** @throws UsageError for Unicode spaces, often pasted from web pages, which look like normal spaces but are not whitespace in YAML */
+/**
+ * @throws UsageError for Unicode spaces, often pasted from web pages, which look like normal spaces but are
+ *   not whitespace in YAML
+ */
 function rejectUnicodeSpaces(text: string, file: string): void {
   for (const [i, line] of text.split('\n').entries()) {
     const odd = /[\u00a0\u00ad\u2000-\u200b\u202f\u2060\u3000\ufeff]/.exec(
@@ -63,7 +66,8 @@ function rejectUnicodeSpaces(text: string, file: string): void {
 }
 
 /**
- * Turns a problem that zod found into an error with its line. For an unknown key, the hint suggests similar ones.
+ * Turns a problem that zod found into an error with its line. For an unknown key, the hint suggests similar
+ * ones.
  * @param keysAt returns the allowed keys of the mapping at a path
  */
 export function yamlErrorOf(
@@ -85,7 +89,10 @@ export function yamlErrorOf(
   );
 }
 
-/** For a union type, returns the problem of the alternative that matches the value's type. Other problems are returned unchanged. */
+/**
+ * For a union type, returns the problem of the alternative that matches the value's type. Other problems are
+ * returned unchanged.
+ */
 function innermost(
   issue: z.core.$ZodIssue | undefined,
   before: YamlPath,

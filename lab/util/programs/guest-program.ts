@@ -5,7 +5,8 @@ import { shellQuote } from './shell-quote.ts';
 const cache = new Map<string, string>();
 
 /**
- * Returns the text of a program that runs in the guests. The program's file is next to the module that uses it.
+ * Returns the text of a program that runs in the guests. The program's file is next to the module that uses
+ * it.
  * @param file e.g. `new URL('fence-agent.pl', import.meta.url)`
  * @param values the values of the placeholders; e.g. `__tap__` is replaced with `values.tap`
  * @throws HostError when the file cannot be read
@@ -13,7 +14,8 @@ const cache = new Map<string, string>();
 export function guestProgram(file: URL, values: Readonly<Record<string, string | number>> = {}): string {
   const text = cache.get(file.href) ?? readPackagedFile(file);
   cache.set(file.href, text);
-  // Placeholders start with a lower-case letter, so that Perl's own tokens, such as `__DATA__`, are left alone.
+  // Placeholders start with a lower-case letter, so that Perl's own tokens, such as `__DATA__`, are left
+  // alone.
   return text.replaceAll(/__([a-z][A-Za-z]*)__/g, (_, name: string) => {
     const value = values[name];
     if (value === undefined) throw new TypeError(`${file.pathname} needs a value for ${name}`);
@@ -21,7 +23,10 @@ export function guestProgram(file: URL, values: Readonly<Record<string, string |
   });
 }
 
-/** Returns the lines of a shell program without its comments, to be run directly (e.g. by a plan) rather than installed. */
+/**
+ * Returns the lines of a shell program without its comments, to be run directly (e.g. by a plan) rather than
+ * installed.
+ */
 export function guestCommands(file: URL, values?: Readonly<Record<string, string | number>>): string[] {
   const lines = guestProgram(file, values).trimEnd().split('\n');
   return lines.filter((line) => !line.startsWith('#'));

@@ -1,6 +1,9 @@
 import { StringDecoder } from 'node:string_decoder';
 
-/** Returns a function that takes chunks of a stream and calls onLine for each line, without its newline and cut to maxLength. */
+/**
+ * Returns a function that takes chunks of a stream and calls onLine for each line, without its newline and
+ * cut to maxLength.
+ */
 export function lineSplitter(onLine: (line: string) => void, maxLength = 65_536): (chunk: Buffer) => void {
   const decoder = new StringDecoder('utf8');
   let rest = '';

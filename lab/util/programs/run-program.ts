@@ -11,7 +11,10 @@ export interface ProgramOptions {
   /** Its standard input; empty by default. */
   input?: string;
   signal?: AbortSignal | undefined;
-  /** The signal that stops the program on an interrupt or a timeout. If given, Linux also sends it when this process dies, even by kill -9. */
+  /**
+   * The signal that stops the program on an interrupt or a timeout. If given, Linux also sends it when this
+   * process dies, even by kill -9.
+   */
   endWith?: 'INT' | 'TERM';
   /** The time between that signal and SIGKILL; 5 s by default. */
   graceMs?: number;
@@ -52,7 +55,8 @@ export async function runProgram(
   let closeStreams: NodeJS.Timeout | undefined;
   const stop = (): void => {
     if (closeStreams !== undefined) return;
-    // Close the output streams after the grace period, because a surviving child of the program could keep them open.
+    // Close the output streams after the grace period, because a surviving child of the program could keep
+    // them open.
     closeStreams = setTimeout(() => {
       for (const stream of [running.stdout, running.stderr]) stream.destroy();
     }, graceMs + 1000);
@@ -81,7 +85,8 @@ export async function runProgram(
   if (isAborted(signal)) throw new InterruptedError();
   const { exitCode: status, stdout, stderr, all: output } = result;
   const timedOut = closeStreams !== undefined;
-  // If the program is started through setpriv(1), a missing program shows as status 127 and an error from setpriv, not as ENOENT.
+  // If the program is started through setpriv(1), a missing program shows as status 127 and an error from
+  // setpriv, not as ENOENT.
   if (endWith !== undefined && status === 127 && /^setpriv: /.test(output)) throw notInstalled(program);
   if (result.code === 'ENOENT' && (cwd === undefined || existsSync(cwd))) throw notInstalled(file);
   if (status === undefined && !timedOut && !result.isTerminated)
@@ -114,14 +119,20 @@ function endInWords(status: number | undefined, signal = 'a signal'): string {
   return status === undefined ? `was ended by ${signal}` : `ended with status ${status}`;
 }
 
-/** Stops the children of a process. On Windows and macOS, `vagrant` is only a launcher, and its Ruby child would keep running. */
+/**
+ * Stops the children of a process. On Windows and macOS, `vagrant` is only a launcher, and its Ruby child
+ * would keep running.
+ */
 function killChildren(pid: string, signal = 'TERM'): void {
   const options = { reject: false, timeout: 10_000 };
   if (process.platform === 'win32') execaSync('taskkill', ['/T', '/F', '/PID', pid], options);
   if (process.platform === 'darwin') execaSync('pkill', [`-${signal}`, '-P', pid], options);
 }
 
-/** Reads `aborted` through a function, because TypeScript assumes that it cannot change during an await and rejects a second test. */
+/**
+ * Reads `aborted` through a function, because TypeScript assumes that it cannot change during an await and
+ * rejects a second test.
+ */
 function isAborted(signal: AbortSignal | undefined): boolean {
   return signal?.aborted === true;
 }
@@ -130,7 +141,10 @@ export function lastLines(text: string, count: number): string {
   return text.trim().split('\n').slice(-count).join('\n');
 }
 
-/** Returns a command prefix that makes Linux signal the command when this process dies, even by kill -9 (prctl(2), PR_SET_PDEATHSIG). */
+/**
+ * Returns a command prefix that makes Linux signal the command when this process dies, even by kill -9
+ * (prctl(2), PR_SET_PDEATHSIG).
+ */
 export function diesWithParent(signal: 'TERM' | 'KILL' | 'INT'): string[] {
   return process.platform === 'linux' ? ['setpriv', '--pdeathsig', signal] : [];
 }

@@ -1,13 +1,19 @@
 /** The placeholder that replaces every secret, in findings and in the twin. */
 export const secretStandIn = 'replaced-by-lab';
 
-/** Matches the names of secret parameters: those in the metadata of Debian 12's and 13's resource and fence agents, and similar names. */
+/**
+ * Matches the names of secret parameters: those in the metadata of Debian 12's and 13's resource and fence
+ * agents, and similar names.
+ */
 const name = String.raw`[\w.-]{0,60}?(?:(?:passw(?:or)?d|passphrase|secret|community|api[_-]?key|access_?key|[_-]token)[\w-]{0,20}|token(?!=\d+(?!\S))|(?<!operation_|transition-)key|key_value|hexadecimal_kg|(?<!by)pass|pwd?|cookie|webhook)`;
 
 const quoted = String.raw`\{\{[^}\n]*\}\}|<[^>\n]*>|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|\\".*?\\"|&quot;.*?&quot;|&apos;.*?&apos;`;
 /** Matches one character of an unquoted value, but not a character that ends a shell command or a string. */
 const plain = String.raw`(?:(?![;&|)}]+(?!\S)|\\"|&quot;)(?:\\ |[^\s"']|'(?=\w)))`;
-/** Excludes empty values, shell variables and command substitutions. They are not secrets, and scripts would break without them. */
+/**
+ * Excludes empty values, shell variables and command substitutions. They are not secrets, and scripts would
+ * break without them.
+ */
 const isLiteral = String.raw`(?!(?:""|'')(?!\w)|"?(?:\$\(|\x60|\$\{?\w+\}?(?![^\s"',;&)}])))`;
 const value = `${isLiteral}(?:${quoted}|${plain}+)`;
 /** In a list of options, a connection string or a query, a value ends where the next option begins. */
@@ -20,7 +26,8 @@ const generalPatterns: readonly (readonly [string, string])[] = [
   [String.raw`(?<!\S)${name}(?:=| += +)`, value],
   [String.raw`(?<=[^\s\w.-])${name}=`, listedValue],
   [String.raw`(?<!\S)--${name} +(?!-)`, value],
-  // YAML, JSON, INI files and HTTP headers. `token` and `key` at the start of a line are skipped, because corosync.conf uses these names.
+  // YAML, JSON, INI files and HTTP headers. `token` and `key` at the start of a line are skipped, because
+  // corosync.conf uses these names.
   [String.raw`(?:^[ \t]*(?!token\b|key\b)|["';])${name}(?:\\?"|'|&quot;)?(?: *: *| += +)`, value],
   [String.raw`\bAuthorization: *(?:\w+ +)?|\bauth_pass[ \t]+|\bidentified by +`, value],
   [String.raw`\buser(?:name)?=[^\s,%"']+%`, listedValue],
@@ -43,7 +50,10 @@ const commandPatterns: readonly (readonly [string, string])[] = [
   [String.raw`(?:^[ \t]*|configure )alert ${restOfLine}`, String.raw`\sto[\s\\{]+(?:value=)?`],
 ];
 
-/** Replaces passwords, tokens and shared secrets in a configuration file, a script or a log. Line numbers do not change. */
+/**
+ * Replaces passwords, tokens and shared secrets in a configuration file, a script or a log. Line numbers do
+ * not change.
+ */
 export function withoutSecrets(text: string): string {
   let clean = text
     .replace(/(shared-secret\s*)(?:"(?:[^"\\\n]|\\.)*"|[^\s;]+)(?=\s*;)/g, `$1"${secretStandIn}"`)
@@ -55,7 +65,8 @@ export function withoutSecrets(text: string): string {
     )
     .replace(/^[ \t]*key[ \t]*:.*/gm, `# key: ${secretStandIn}`)
     .replace(/^([ \t#]*(?:incoming|outgoing)user[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
-    // The arguments of heartbeat's fence devices are positional, so any of them could be a password. Replace them all.
+    // The arguments of heartbeat's fence devices are positional, so any of them could be a password. Replace
+    // them all.
     .replace(/^([ \t#]*stonith_host[ \t]+\S+[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`);
   for (const [before, secret] of generalPatterns) clean = redact(clean, before, secret);
   for (const [part, before] of commandPatterns)
@@ -63,13 +74,19 @@ export function withoutSecrets(text: string): string {
   return clean.replace(/^.*\bhttps?:\/\/.*/gm, withoutWebhookSecrets);
 }
 
-/** Replaces long words of letters and digits. Scripts often keep such tokens under names that `withoutSecrets` does not know. */
+/**
+ * Replaces long words of letters and digits. Scripts often keep such tokens under names that `withoutSecrets`
+ * does not know.
+ */
 export const withoutTokens = (text: string): string =>
   text.replace(/[a-z\d+]{12,}/gi, (word) => (/\d[a-z]/i.test(word) ? secretStandIn : word));
 
 const isSecretPair = new RegExp(String.raw`\bname\s*=\s*["']${name}["']`, 'i');
 
-/** Replaces each match of `secret` that follows `before`. Keeps line breaks, and the quotes that XML and JSON need. */
+/**
+ * Replaces each match of `secret` that follows `before`. Keeps line breaks, and the quotes that XML and JSON
+ * need.
+ */
 function redact(text: string, before: string, secret: string, flags = 'gim'): string {
   return text.replace(new RegExp(`(${before})(${secret})`, flags), (_, kept: string, found: string) => {
     const [quote = ''] = /^(?:\\?"|'|&quot;|&apos;)/.exec(found) ?? [];
@@ -78,8 +95,8 @@ function redact(text: string, before: string, secret: string, flags = 'gim'): st
 }
 
 /**
- * Replaces the paths of HTTPS URLs with a host name, because a webhook's path is its secret. Other URLs, such as links in comments and
- * local health checks, are changed only if the path contains something like a token.
+ * Replaces the paths of HTTPS URLs with a host name, because a webhook's path is its secret. Other URLs, such
+ * as links in comments and local health checks, are changed only if the path contains something like a token.
  */
 function withoutWebhookSecrets(line: string): string {
   return line.replace(

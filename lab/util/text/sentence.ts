@@ -1,4 +1,7 @@
-/** Adds a full stop to a message and capitalises its first word, unless that word is a name such as ha.cf or drbdadm. */
+/**
+ * Adds a full stop to a message and capitalises its first word, unless that word is a name such as ha.cf or
+ * drbdadm.
+ */
 export function asSentence(text: string): string {
   return text
     .replace(

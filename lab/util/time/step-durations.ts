@@ -5,7 +5,10 @@ import { makeFolderSync } from '../files/make-folder.ts';
 import { validJson } from '../input/strict-schema.ts';
 import { readOrEmpty } from '../files/files.ts';
 
-/** How long each progress step took the last time, in milliseconds. `path` is the step's title, preceded by those of its parent steps. */
+/**
+ * How long each progress step took the last time, in milliseconds. `path` is the step's title, preceded by
+ * those of its parent steps.
+ */
 export interface Durations {
   expectedMs(path: string): number | undefined;
   remember(path: string, ms: number): void;

@@ -9,7 +9,9 @@ export interface WaitOptions {
   timeoutMs: number;
   /** Shortest pause between two checks. */
   everyMs?: number;
-  /** Replaces the pause between checks. Resolves when the next check should run, or throws to end the wait. */
+  /**
+   * Replaces the pause between checks. Resolves when the next check should run, or throws to end the wait.
+   */
   between?: (state: string) => Promise<void>;
   signal?: AbortSignal | undefined;
   /** Defaults to `labClock`. Pass `hostClock` to wait for something on this host. */
@@ -17,9 +19,9 @@ export interface WaitOptions {
 }
 
 /**
- * Repeats a check until it is done, and returns its value. An error counts as "not done yet", so that a rebooting node does not
- * end the wait; only a UsageError is thrown at once, because waiting cannot fix it. A check that hangs does not extend the
- * timeout.
+ * Repeats a check until it is done, and returns its value. An error counts as "not done yet", so that a
+ * rebooting node does not end the wait; only a UsageError is thrown at once, because waiting cannot fix it. A
+ * check that hangs does not extend the timeout.
  * @param awaited what to wait for, for the error message
  * @throws TimeoutError with the last state; InterruptedError when the signal fires
  */
@@ -53,7 +55,10 @@ async function pollUntilDone<T>(
   }
 }
 
-/** Checks use the guest's CPU, so after each check, pause for this multiple of its duration (at most `maxBackoffMs`). */
+/**
+ * Checks use the guest's CPU, so after each check, pause for this multiple of its duration (at most
+ * `maxBackoffMs`).
+ */
 const backoffFactor = 20;
 const maxBackoffMs = 2000;
 

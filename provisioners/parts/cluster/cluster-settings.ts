@@ -7,7 +7,9 @@ import {
   oneOf,
 } from '../guest/setting-values.ts';
 
-/** Settings that all clusters with DRBD share. A `note` parameter is appended to the setting's description. */
+/**
+ * Settings that all clusters with DRBD share. A `note` parameter is appended to the setting's description.
+ */
 
 export const recommendedSetting: Setting = onOffSetting(
   'recommended',

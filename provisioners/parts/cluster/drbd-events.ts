@@ -3,8 +3,8 @@ import { stampOf } from '../../../lab/results/events/log-lines.ts';
 import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
 
 /**
- * Monitors the state changes of DRBD on a node, with the node's own timestamps. The command first waits for the DRBD module, which a node
- * that has just booted may not have loaded yet.
+ * Monitors the state changes of DRBD on a node, with the node's own timestamps. The command first waits for
+ * the DRBD module, which a node that has just booted may not have loaded yet.
  */
 export function drbdEvents(node: string): Monitor {
   return {
@@ -17,8 +17,9 @@ export function drbdEvents(node: string): Monitor {
 }
 
 /**
- * Parses a line of `drbdsetup events2 --timestamps`. The `exists` lines that describe the initial state become plain `log`
- * events, except for the role: it becomes `promoted` or `demoted`, so that the record shows which server started as Primary.
+ * Parses a line of `drbdsetup events2 --timestamps`. The `exists` lines that describe the initial state
+ * become plain `log` events, except for the role: it becomes `promoted` or `demoted`, so that the record
+ * shows which server started as Primary.
  */
 export function parseDrbdEvent(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);

@@ -14,7 +14,9 @@ export interface DrbdOptions {
   disk?: string;
   /** Default: `internal`. */
   metaDisk?: string;
-  /** Set if an init script starts DRBD. Otherwise the cluster manager decides how long to wait for the peer. */
+  /**
+   * Set if an init script starts DRBD. Otherwise the cluster manager decides how long to wait for the peer.
+   */
   init?: {
     /** The pri-on-incon-degr handler, which runs if the only remaining replica is inconsistent. */
     inconsistentCommand?: string;
@@ -73,7 +75,10 @@ export function drbdResourceStep(
   return file(servers, `/etc/drbd.d/${resource}.res`, `${lines.join('\n')}\n`);
 }
 
-/** Brings up a resource on new disks without an initial sync. Afterwards both replicas are UpToDate and both servers Secondary. */
+/**
+ * Brings up a resource on new disks without an initial sync. Afterwards both replicas are UpToDate and both
+ * servers Secondary.
+ */
 export function bringUpInSync(resource: string): PlanStep[] {
   const connected = `grep -q '^ *${common.minor}: cs:Connected ' /proc/drbd`;
   return [
@@ -94,7 +99,9 @@ export function bringUpInSync(resource: string): PlanStep[] {
   ];
 }
 
-/** Brings up equal replicas, makes the first server Primary, and creates an ext4 file system on the device. */
+/**
+ * Brings up equal replicas, makes the first server Primary, and creates an ext4 file system on the device.
+ */
 export function firstStart(resource: string): PlanStep[] {
   return [
     ...bringUpInSync(resource),
@@ -113,7 +120,10 @@ export function firstStart(resource: string): PlanStep[] {
   ];
 }
 
-/** Returns commands that mount the device on the Primary, run `commands`, unmount the device and demote the server. */
+/**
+ * Returns commands that mount the device on the Primary, run `commands`, unmount the device and demote the
+ * server.
+ */
 export function whileMounted(
   { mountPoint, resource }: { mountPoint: string; resource: string },
   type: string,

@@ -1,26 +1,40 @@
-/** The articles' degr-wfc-timeout, which applies if a booting server was already degraded when it went down. */
+/**
+ * The articles' degr-wfc-timeout, which applies if a booting server was already degraded when it went down.
+ */
 export const degradedWaitSeconds = 120;
-/** How long a booting server waits if it was connected when it went down (wfc-timeout). This also caps degr-wfc-timeout. */
+/**
+ * How long a booting server waits if it was connected when it went down (wfc-timeout). This also caps
+ * degr-wfc-timeout.
+ */
 export const peerWaitSeconds = 60;
-/** How long a Primary waits for a silent peer: the default ping-int of 10 s plus ping-timeout of 0.5 s (drbd.conf-8.4(5)). */
+/**
+ * How long a Primary waits for a silent peer: the default ping-int of 10 s plus ping-timeout of 0.5 s
+ * (drbd.conf-8.4(5)).
+ */
 export const drbdSilenceMs = 10_500;
 /** Default rate of a resync, in MiB/s (250 KiB/s in DRBD 8.3 and 8.4, drbd.conf(5)). */
 export const drbdDefaultResyncMib = 0.25;
 
 /**
- * The values of DRBD's fencing option (drbd.conf-8.4(5)). dont-care does nothing. resource-only prevents the promotion of the peer.
- * resource-and-stonith also suspends writes until the peer is known to be fenced.
+ * The values of DRBD's fencing option (drbd.conf-8.4(5)). dont-care does nothing. resource-only prevents the
+ * promotion of the peer. resource-and-stonith also suspends writes until the peer is known to be fenced.
  */
 export const fencingPolicies = ['dont-care', 'resource-only', 'resource-and-stonith'] as const;
 export type DrbdFencing = (typeof fencingPolicies)[number];
 
-/** The drbd-utils scripts that add and remove the Pacemaker constraint that prevents the promotion of the peer. */
+/**
+ * The drbd-utils scripts that add and remove the Pacemaker constraint that prevents the promotion of the
+ * peer.
+ */
 export const pacemakerHandlers = {
   'fence-peer': '/usr/lib/drbd/crm-fence-peer.sh',
   'unfence-peer': '/usr/lib/drbd/crm-unfence-peer.sh',
 } as const;
 
-/** Returns the size of unindexed external meta-data: 36 KiB plus 1/32768 of the device (drbd.conf-8.4(5)), rounded up to MiB. */
+/**
+ * Returns the size of unindexed external meta-data: 36 KiB plus 1/32768 of the device (drbd.conf-8.4(5)),
+ * rounded up to MiB.
+ */
 export function metaDiskMib(deviceMib: number): number {
   return Math.ceil(36 / 1024 + deviceMib / 32_768);
 }
@@ -55,7 +69,9 @@ export function parseProcDrbd(text: string, minor: number): DrbdState | undefine
   };
 }
 
-/** Lists the problems in the DRBD state of `server`; none if it is Connected and both replicas are UpToDate. */
+/**
+ * Lists the problems in the DRBD state of `server`; none if it is Connected and both replicas are UpToDate.
+ */
 export function drbdProblems(state: DrbdState | undefined, server: string, peer: string): string[] {
   if (state === undefined) return [`DRBD is not running on ${server}`];
   const { connection, disk, peerDisk } = state;

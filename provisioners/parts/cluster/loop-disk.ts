@@ -9,7 +9,10 @@ export interface LoopDisk {
   device: string;
   image: string;
   sizeMib: number;
-  /** The name of a linear device-mapper device on top of the loop device. Faults make this device fail or stall while it is in use. */
+  /**
+   * The name of a linear device-mapper device on top of the loop device. Faults make this device fail or
+   * stall while it is in use.
+   */
   mapperName?: string;
 }
 
@@ -48,7 +51,9 @@ export function createImagesStep(disks: readonly LoopDisk[]): PlanStep {
   });
 }
 
-/** Returns the path to use for I/O: the device-mapper device if the disk has one, otherwise the loop device. */
+/**
+ * Returns the path to use for I/O: the device-mapper device if the disk has one, otherwise the loop device.
+ */
 export function usedDevice({ device, mapperName }: Pick<LoopDisk, 'device' | 'mapperName'>): string {
   return mapperName === undefined ? device : `/dev/mapper/${mapperName}`;
 }
@@ -79,7 +84,10 @@ export function bootUnit(head: readonly string[], commands: readonly string[]): 
   return ['[Unit]', ...head, '', ...service, '', '[Install]', 'WantedBy=multi-user.target', ''].join('\n');
 }
 
-/** Returns the commands that create the device-mapper devices on top of the disks. Sizes are in sectors of 512 bytes. */
+/**
+ * Returns the commands that create the device-mapper devices on top of the disks. Sizes are in sectors of 512
+ * bytes.
+ */
 export function mapperCommands(disks: readonly LoopDisk[]): string[] {
   return disks.flatMap(({ mapperName, device, sizeMib }) =>
     mapperName === undefined

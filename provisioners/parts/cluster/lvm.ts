@@ -20,8 +20,8 @@ export function volumePath({ group, name }: Pick<Volume, 'group' | 'name'>): str
 }
 
 /**
- * Returns the steps that create a logical volume. It is the first in its group, so its data begins at `firstExtentMib` on the physical
- * volume. Some extents stay free for snapshots.
+ * Returns the steps that create a logical volume. It is the first in its group, so its data begins at
+ * `firstExtentMib` on the physical volume. Some extents stay free for snapshots.
  */
 export function volumeSteps(nodes: readonly string[], volume: Volume, sizeMib: number): PlanStep[] {
   const { physicalVolume, group, name, after, before } = volume;

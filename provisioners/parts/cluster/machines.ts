@@ -37,7 +37,10 @@ export const commonService = {
   minors: [common.minor],
 } as const satisfies Partial<ServiceModel>;
 
-/** Returns the DRBD volume of a built-in stack. @param defaultRateMib the resync rate in MiB/s if `drbd.resyncRate` is 0 */
+/**
+ * Returns the DRBD volume of a built-in stack.
+ * @param defaultRateMib the resync rate in MiB/s if `drbd.resyncRate` is 0
+ */
 export function volumeOf(
   { resource, minor, drbdPort, dataDisk }: Pick<Volume, 'resource' | 'minor' | 'drbdPort' | 'dataDisk'>,
   network: string,
@@ -90,7 +93,10 @@ export function nic(name: string, network: string, address: string): Nic {
   return { name, network, address };
 }
 
-/** Writes /etc/hosts on every node. Names then resolve to addresses and back without any DNS, which rpc.mountd and statd rely on. */
+/**
+ * Writes /etc/hosts on every node. Names then resolve to addresses and back without any DNS, which rpc.mountd
+ * and statd rely on.
+ */
 export function hostsStep(
   { nodes, domain }: Topology,
   services: readonly { name: string; address: string }[],

@@ -1,7 +1,10 @@
 import type { Monitor } from '../../../lab/stack.ts';
 import { guestProgram, perlCommand } from '../../../lab/util/programs/guest-program.ts';
 
-/** Reports when a server mounts or unmounts a shared disk. A mount counts as a promotion, because only one server may mount it. */
+/**
+ * Reports when a server mounts or unmounts a shared disk. A mount counts as a promotion, because only one
+ * server may mount it.
+ */
 export function mountEvents(node: string, folders: readonly string[]): Monitor {
   return {
     node,

@@ -12,8 +12,8 @@ export interface BondOptions {
 }
 
 /**
- * Returns the interfaces(5) entry of a bond. It uses ip(8) instead of ifenslave. A NIC must be down to join a bond. ifupdown sets the
- * address and the broadcast address, as for a NIC.
+ * Returns the interfaces(5) entry of a bond. It uses ip(8) instead of ifenslave. A NIC must be down to join a
+ * bond. ifupdown sets the address and the broadcast address, as for a NIC.
  */
 export function bondInterface(
   { name, slaves, address }: Bond,
@@ -60,7 +60,10 @@ const modeTitles: Readonly<Record<string, string>> = {
 };
 export const bondModes = Object.keys(modeTitles);
 
-/** Returns the problems that the text of /proc/net/bonding/<name> shows; none if the bond is up in the right mode with all its slaves. */
+/**
+ * Returns the problems that the text of /proc/net/bonding/<name> shows; none if the bond is up in the right
+ * mode with all its slaves.
+ */
 export function bondProblems(text: string, bond: Pick<Bond, 'name' | 'slaves'>, mode: string): string[] {
   const [head = '', ...slaves] = text.split(/^Slave Interface: /m);
   const foundMode = /^Bonding Mode: (.+)$/m.exec(head)?.[1];

@@ -13,7 +13,10 @@ export function condition(what: string, found: string, problem: string | false):
     : { what, ok: false, found, problem };
 }
 
-/** Returns a condition that holds if `wrong` is empty. `failure` describes the failed state, e.g. `sv01 cannot write`. */
+/**
+ * Returns a condition that holds if `wrong` is empty. `failure` describes the failed state, e.g.
+ * `sv01 cannot write`.
+ */
 export function conditionFromProblems(what: string, failure: string, wrong: readonly string[]): Condition {
   const found = wrong.join(', ');
   return wrong.length === 0 ? condition(what, 'yes', false) : condition(what, found, `${failure}: ${found}`);

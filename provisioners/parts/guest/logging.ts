@@ -12,7 +12,10 @@ export function followLogs(node: string, files: readonly string[], parse: Monito
   };
 }
 
-/** The event kind of the log lines that match each pattern. The capture group `subject` becomes the subject of the event. */
+/**
+ * The event kind of the log lines that match each pattern. The capture group `subject` becomes the subject of
+ * the event.
+ */
 export type Meanings = readonly { pattern: RegExp; kind: EventKind }[];
 
 export function eventIn(

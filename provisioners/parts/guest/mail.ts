@@ -19,7 +19,10 @@ match from local for any action forward
 `;
 }
 
-/** Parses a line of /var/log/mail.log (OpenSMTPD 6.8). Returns an event if mail from a server was delivered to a mailbox. */
+/**
+ * Parses a line of /var/log/mail.log (OpenSMTPD 6.8). Returns an event if mail from a server was delivered to
+ * a mailbox.
+ */
 export function parseMailLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed?.tag !== 'smtpd') return undefined;

@@ -3,7 +3,10 @@ import { file, packages, startService, wait } from './steps.ts';
 
 export const mysqlAddress = '127.0.0.1';
 
-/** Returns an option file for MariaDB 10.11, read after the packaged ones. The buffer pool is small to save memory. */
+/**
+ * Returns an option file for MariaDB 10.11, read after the packaged ones. The buffer pool is small to save
+ * memory.
+ */
 export function mysqlConf(isolation: string): string {
   return `[mysqld]
 transaction-isolation = ${isolation}
@@ -35,7 +38,10 @@ export function mysqlSteps(nodes: readonly string[], isolation: string): PlanSte
 export const mysqlQuery =
   "mysql -N -B -e 'select @@global.tx_isolation, @@global.bind_address'; ss -H -l -t -n 'sport = :3306'";
 
-/** Returns the problems in the output of `mysqlQuery`; none if the server has this isolation level and listens only on `mysqlAddress`. */
+/**
+ * Returns the problems in the output of `mysqlQuery`; none if the server has this isolation level and listens
+ * only on `mysqlAddress`.
+ */
 export function mysqlProblems(text: string, wantedIsolation: string): string[] {
   const [, isolation, bindAddress] = /^([A-Z-]+)\t(\S+)$/m.exec(text) ?? [];
   if (isolation === undefined || bindAddress === undefined) return ['no answer'];

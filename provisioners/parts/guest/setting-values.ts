@@ -91,7 +91,8 @@ function quantity(
   return schemaOf(rule, (value) => {
     const text = typeof value === 'number' ? String(value) : typeof value === 'string' ? value : '';
     const [, digits, unit = ''] = /^(\d+(?:\.\d+)?) ?([A-Za-z]*)$/.exec(text) ?? [];
-    const found = Math.round(Number(digits) * Number(units[unit]) * 1e6) / 1e6; // NaN without a number or a known unit
+    // NaN without a number or a known unit
+    const found = Math.round(Number(digits) * Number(units[unit]) * 1e6) / 1e6;
     return found >= min && found <= max ? found : undefined;
   });
 }

@@ -1,6 +1,9 @@
 import type { FileStep, PlanStep, RunStep, WaitStep } from '../../../lab/stack/plans/plan.ts';
 
-/** Shorthands for the steps of a plan. They quote nothing: paths, commands and packages come from the stack or from validated settings. */
+/**
+ * Shorthands for the steps of a plan. They quote nothing: paths, commands and packages come from the stack or
+ * from validated settings.
+ */
 
 type Extra = Pick<PlanStep, 'why' | 'onReplacement' | 'forMeasuring'>;
 
@@ -51,7 +54,10 @@ export function startService(
   return run(nodes, `Start ${what}, now and at every boot`, commands, extra);
 }
 
-/** Returns commands that add a mount to fstab(5). It gets `noauto`, so that a boot cannot hang while the service is down. */
+/**
+ * Returns commands that add a mount to fstab(5). It gets `noauto`, so that a boot cannot hang while the
+ * service is down.
+ */
 export function fstabCommands(source: string, folder: string, type: string, ...options: string[]): string[] {
   return [
     `mkdir -p ${folder}`,

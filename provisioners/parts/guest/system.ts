@@ -25,7 +25,10 @@ export function systemTitle(settings: Settings): string {
   return systemOf(settings).title.replace(/ \(.*/, '');
 }
 
-/** Shell command that prints `name version` lines of the guest system, its kernel, DRBD's module and these packages. */
+/**
+ * Shell command that prints `name version` lines of the guest system, its kernel, DRBD's module and these
+ * packages.
+ */
 export function versionsOf(packages: readonly string[]): string {
   return (
     '(. /etc/os-release && echo "$ID $(cat /etc/debian_version || echo "$VERSION_ID")") 2>/dev/null; ' +

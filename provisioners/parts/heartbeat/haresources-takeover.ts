@@ -15,20 +15,21 @@ export interface TakeoverOptions {
 }
 
 /**
- * Seconds allowed for the usual four resource scripts of a takeover, and for each additional script. Emulated machines took 5 to 25 s, or
- * up to 30 s with five scripts; hardware takes a few seconds.
+ * Seconds allowed for the usual four resource scripts of a takeover, and for each additional script. Emulated
+ * machines took 5 to 25 s, or up to 30 s with five scripts; hardware takes a few seconds.
  */
 const scriptsSeconds = { emulated: 25, accelerated: 8 };
 const extraScriptSeconds = { emulated: 7.5, accelerated: 2 };
 /**
- * Seconds allowed for giving up the resources in a planned takeover: stopping the daemon, unmounting, demoting, removing the
- * address and notifying the peer. Emulated machines took 4 to 18 s, or up to 36 s with five scripts. That can exceed this
- * allowance, but a stall is only compared with the sum of all allowances.
+ * Seconds allowed for giving up the resources in a planned takeover: stopping the daemon, unmounting,
+ * demoting, removing the address and notifying the peer. Emulated machines took 4 to 18 s, or up to 36 s with
+ * five scripts. That can exceed this allowance, but a stall is only compared with the sum of all allowances.
  */
 const releaseSeconds = { emulated: 20, accelerated: 5 };
 /**
- * How long a write may already have waited when the release begins. heartbeat begins the release while the returning server still resyncs,
- * and DRBD blocks writes to the area that is being resynced. Emulated machines took 5 to 8 s.
+ * How long a write may already have waited when the release begins. heartbeat begins the release while the
+ * returning server still resyncs, and DRBD blocks writes to the area that is being resynced. Emulated
+ * machines took 5 to 8 s.
  */
 const alreadyBlockedSeconds = { emulated: 10, accelerated: 3 };
 
@@ -44,8 +45,9 @@ export function firstPhases({ cause, from, to, restarts }: Takeover, settings: S
 }
 
 /**
- * Returns the phases after a partition ends. Both servers release all resources, then heartbeat sleeps for deadtime plus a second
- * and restarts itself: "make sure they notice we're dead" (restart_heartbeat in heartbeat.c of 3.0.6).
+ * Returns the phases after a partition ends. Both servers release all resources, then heartbeat sleeps for
+ * deadtime plus a second and restarts itself: "make sure they notice we're dead" (restart_heartbeat in
+ * heartbeat.c of 3.0.6).
  */
 function restartPhases(node: string, deadtime: number): PhaseMarker[] {
   return [
@@ -70,8 +72,8 @@ export function storagePhases(on: string, { nextResource }: { nextResource: stri
 }
 
 /**
- * Returns the delays that make up the stall budget of a takeover. A planned takeover waits for scripts, but for no timer.
- * Each delay explains itself to the user in its field `from`.
+ * Returns the delays that make up the stall budget of a takeover. A planned takeover waits for scripts, but
+ * for no timer. Each delay explains itself to the user in its field `from`.
  * @param startPhases the phases in which scripts start resources
  */
 export function takeoverDelays(
@@ -114,7 +116,8 @@ function detectionTimer(settings: Settings): Timer {
     phase: 'detect',
     leastSeconds: Math.max(0, deadtime - keepalive),
     likelySeconds: deadtime - keepalive / 2,
-    // heartbeat can react a little after this timer has expired. Predictions learn that delay from earlier runs.
+    // heartbeat can react a little after this timer has expired. Predictions learn that delay from earlier
+    // runs.
     mostSeconds: deadtime,
     from: `deadtime=${deadtime} counts from the last heartbeat, which was sent up to keepalive=${keepalive} before the fault`,
     // The terms that this timer adds to the budget.

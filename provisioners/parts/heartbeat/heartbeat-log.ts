@@ -3,7 +3,10 @@ import { syslogLine } from '../../../lab/results/events/log-lines.ts';
 import type { MonitorEvent } from '../../../lab/stack.ts';
 import { eventIn, type Meanings } from '../guest/logging.ts';
 
-/** Maps log lines of heartbeat 3.0.6 and its resource scripts to events. The texts come from its binary and ResourceManager. */
+/**
+ * Maps log lines of heartbeat 3.0.6 and its resource scripts to events. The texts come from its binary and
+ * ResourceManager.
+ */
 const meanings: Meanings = [
   { pattern: /\bnode (?<subject>\S+): is dead$/, kind: 'peer-dead' },
   { pattern: /\bLate heartbeat: Node (?<subject>\S+): interval/, kind: 'peer-late' },

@@ -7,7 +7,10 @@ import { file, run, wait } from '../guest/steps.ts';
 import { defaultBaud, hasSerialLine, serialPort } from './heartbeat-media.ts';
 import { safeguardLines } from './safeguards.ts';
 
-/** Returns the ha.cf line for a timer, e.g. `deadtime 10` or `keepalive 500ms`. warntime=0 stands for half of deadtime. */
+/**
+ * Returns the ha.cf line for a timer, e.g. `deadtime 10` or `keepalive 500ms`. warntime=0 stands for half of
+ * deadtime.
+ */
 export function timerDirective(settings: Settings, name: string): string {
   const given = numberSetting(settings, name);
   const seconds = name === 'warntime' && given === 0 ? numberSetting(settings, 'deadtime') / 2 : given;
@@ -45,9 +48,10 @@ export function authKeysStep(servers: readonly string[], secrets: Secrets): Plan
 }
 
 /**
- * Patches heartbeat's scripts to send each message in one write. The packaged scripts write to the FIFO in three pieces, so messages can
- * interleave or be read as empty (https://github.com/ClusterLabs/resource-agents/issues/396). With auto_failback off, the message that
- * tells the first server to acquire its resources is sent only once. If it is garbled, the service never starts.
+ * Patches heartbeat's scripts to send each message in one write. The packaged scripts write to the FIFO in
+ * three pieces, so messages can interleave or be read as empty
+ * (https://github.com/ClusterLabs/resource-agents/issues/396). With auto_failback off, the message that tells
+ * the first server to acquire its resources is sent only once. If it is garbled, the service never starts.
  */
 export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
   const file = '/etc/ha.d/shellfuncs';
@@ -65,8 +69,9 @@ export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
 }
 
 /**
- * Patches the packaged scripts and unit, then starts heartbeat. The unit needs RemainAfterExit, because heartbeat restarts itself
- * under a new PID after a partition, or when its own heartbeats are late. systemd (Type=simple) would stop the new process.
+ * Patches the packaged scripts and unit, then starts heartbeat. The unit needs RemainAfterExit, because
+ * heartbeat restarts itself under a new PID after a partition, or when its own heartbeats are late. systemd
+ * (Type=simple) would stop the new process.
  */
 export function startClusterSteps(servers: readonly string[]): PlanStep[] {
   return [

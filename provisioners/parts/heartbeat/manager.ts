@@ -47,7 +47,8 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
     heartbeatIntervalMs: 1000 * numberSetting(settings, 'keepalive'),
     failsBack: flagSetting(settings, 'autoFailback'),
     joinSeconds: initdead + (options.drbdWait?.seconds ?? 0),
-    // How long heartbeat can be silent before it acts. Its longest silence is a sleep of deadtime plus 1 s before it restarts itself.
+    // How long heartbeat can be silent before it acts. Its longest silence is a sleep of deadtime plus 1 s
+    // before it restarts itself.
     waits: {
       quietMs: detectionMs + 1000,
       faultyMs: 0, // The longest timer that runs only during a fault; heartbeat has none.
@@ -69,7 +70,8 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
 const targets: Omit<Manager['targets'], 'fences' | 'bootAlone'> = {
   clusterService: 'heartbeat',
   daemons: [{ process: 'heartbeat', service: 'heartbeat' }],
-  // Uses restart, not start, because the unit stays active after heartbeat has exited (RemainAfterExit, heartbeat-steps.ts).
+  // Uses restart, not start, because the unit stays active after heartbeat has exited (RemainAfterExit,
+  // heartbeat-steps.ts).
   revive: (node) =>
     commandOn(
       node,

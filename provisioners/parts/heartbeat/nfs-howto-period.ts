@@ -4,7 +4,10 @@ import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
 import { file, packages, run } from '../guest/steps.ts';
 import { timerDirective } from './heartbeat-steps.ts';
 
-/** For the historical edition (`period`): the commands and files that the articles of heartbeat-sarge and heartbeat-etch-iscsi have in common. */
+/**
+ * For the historical edition (`period`): the commands and files that the articles of heartbeat-sarge and
+ * heartbeat-etch-iscsi have in common.
+ */
 
 export function timeSection(servers: readonly string[], articleSection: string): PlanSection {
   return {
@@ -114,7 +117,10 @@ export function nfsStateSteps(servers: readonly [first: string, second: string])
   ];
 }
 
-/** Installs, configures and starts heartbeat. `files.haCfEnd` holds the last lines of ha.cf: the media and the nodes. */
+/**
+ * Installs, configures and starts heartbeat. `files.haCfEnd` holds the last lines of ha.cf: the media and the
+ * nodes.
+ */
 export function heartbeatSection(
   servers: readonly string[],
   articleSection: string,
@@ -135,7 +141,10 @@ export function heartbeatSection(
   };
 }
 
-/** Returns the articles' ha.cf, with their comments. A directive that the articles lack is added only if its setting differs from the stack's default. */
+/**
+ * Returns the articles' ha.cf, with their comments. A directive that the articles lack is added only if its
+ * setting differs from the stack's default.
+ */
 function haCf(settings: Settings, end: readonly string[]): string {
   const line = (name: string): string => timerDirective(settings, name);
   return [

@@ -105,7 +105,8 @@ export function drbdSection(
       drbdResourceStep(machines, settings, howtoLayout, {
         ...backing,
         metaDisk: '/dev/loop1',
-        // recommended=on adds -n. Without it, halt syncs the disks and hangs: DRBD blocks writes until this handler returns.
+        // recommended=on adds -n. Without it, halt syncs the disks and hangs: DRBD blocks writes until this
+        // handler returns.
         init: { inconsistentCommand: settings['recommended'] === true ? 'halt -f -f -n' : 'halt -f -f' },
         activityLogExtents: 257,
         ...dopdFencing(settings),
@@ -182,7 +183,10 @@ export function heartbeatSteps(
   ];
 }
 
-/** Waits until the first server runs the service, including the `extra` resources, and the second server holds no resources. */
+/**
+ * Waits until the first server runs the service, including the `extra` resources, and the second server holds
+ * no resources.
+ */
 export function checkSection(
   articleSection: string,
   nic: string,

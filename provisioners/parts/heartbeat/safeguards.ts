@@ -7,7 +7,10 @@ import { onOffSetting } from '../guest/setting-values.ts';
 import { run } from '../guest/steps.ts';
 import { hasSerialLine } from './heartbeat-media.ts';
 
-/** dopd and ipfail, which the articles do not use. Both need a second connection that survives a failure of the network. */
+/**
+ * dopd and ipfail, which the articles do not use. Both need a second connection that survives a failure of
+ * the network.
+ */
 
 const programs = '/usr/libexec/heartbeat';
 
@@ -24,7 +27,10 @@ export const safeguardSettings: readonly Setting[] = [
   ),
 ];
 
-/** What recommended=on sets, to guard against split brain, stale data, an unreachable server and a second outage at failback. */
+/**
+ * What recommended=on sets, to guard against split brain, stale data, an unreachable server and a second
+ * outage at failback.
+ */
 export const safeSettings: Settings = {
   'heartbeat.media': 'eth+serial',
   'heartbeat.dopd': true,
@@ -48,7 +54,10 @@ export function safeguardProblems(settings: Settings): string[] {
     );
 }
 
-/** Returns the ha.cf lines that enable ipfail and dopd. ipfail pings the first client on the network `cluster`. */
+/**
+ * Returns the ha.cf lines that enable ipfail and dopd. ipfail pings the first client on the network
+ * `cluster`.
+ */
 export function safeguardLines(settings: Settings, machines: Topology): string[] {
   const pinged = addressOn(machines, clientsOf(machines)[0]?.name ?? '', 'cluster');
   return [
@@ -80,7 +89,10 @@ export function dopdSteps(servers: readonly string[], settings: Settings): PlanS
   return [run(servers, 'Let heartbeat mark a replica as outdated', commands)];
 }
 
-/** Returns DRBD options for stacks that replicate over the crossover cable and start DRBD from its init script. */
+/**
+ * Returns DRBD options for stacks that replicate over the crossover cable and start DRBD from its init
+ * script.
+ */
 export function drbdOverCable(settings: Settings): DrbdOptions {
   return { network: 'crossover', init: {}, ...dopdFencing(settings) };
 }

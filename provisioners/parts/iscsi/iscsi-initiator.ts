@@ -13,7 +13,10 @@ import { allEditions, wholeSeconds } from '../guest/setting-values.ts';
 export interface InitiatorTimes {
   /** How long SCSI commands wait for a lost session to recover before they fail. */
   replacementTimeout: number;
-  /** The silence after which the target is pinged, and how long the answer may take. If both are 0, there are no pings. */
+  /**
+   * The silence after which the target is pinged, and how long the answer may take. If both are 0, there are
+   * no pings.
+   */
   noopInterval: number;
   noopTimeout: number;
   loginTimeout: number;
@@ -81,12 +84,18 @@ export function awaitDisk(disk: string): string {
   return `looks=0; until [ -b ${disk} ]; do looks=$((looks + 1)); [ "$looks" -le 300 ] || exit 1; sleep 0.1; done`;
 }
 
-/** A refused connection is tried again after this long (ISCSI_CONN_ERR_REOPEN_DELAY, usr/initiator.c of open-iscsi). */
+/**
+ * A refused connection is tried again after this long (ISCSI_CONN_ERR_REOPEN_DELAY, usr/initiator.c of
+ * open-iscsi).
+ */
 const reopenSeconds = 3;
 /** The time allowed for logging in and restarting the disk's I/O queue. */
 const resumeSeconds = { emulated: 10, accelerated: 3 };
 
-/** Returns the longest time that initiators add to a stall after the target was unavailable for `downtimeSeconds`. */
+/**
+ * Returns the longest time that initiators add to a stall after the target was unavailable for
+ * `downtimeSeconds`.
+ */
 export function initiatorTerms(
   downtimeSeconds: number,
   { noopInterval, noopTimeout, loginTimeout }: InitiatorTimes,
@@ -120,7 +129,10 @@ export function initiatorTerms(
   return terms.map((term) => ({ ...term, phases: ['reconnect'] }));
 }
 
-/** Describes open-iscsi clients that write to `directory`. `shorten` is the report's advice on reconnecting sooner. */
+/**
+ * Describes open-iscsi clients that write to `directory`. `shorten` is the report's advice on reconnecting
+ * sooner.
+ */
 export function initiatorBehaviour(
   settings: Settings,
   directory: string,

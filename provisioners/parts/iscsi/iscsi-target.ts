@@ -10,8 +10,9 @@ export interface FileTarget {
 export const firstLun = 1;
 
 /**
- * Returns targets.conf(5) of tgt. tgt derives SCSI identities from the numbers of the target and the LUNs, so fixed numbers give the
- * same disks on both servers. Without a write cache, tgt calls fdatasync before it confirms a write (usr/bs_rdwr.c).
+ * Returns targets.conf(5) of tgt. tgt derives SCSI identities from the numbers of the target and the LUNs, so
+ * fixed numbers give the same disks on both servers. Without a write cache, tgt calls fdatasync before it
+ * confirms a write (usr/bs_rdwr.c).
  */
 export function targetConf({ iqn, files, writeCache }: FileTarget): string {
   return [
@@ -32,10 +33,11 @@ export function targetConf({ iqn, files, writeCache }: FileTarget): string {
 
 /**
  * Returns a drop-in that fixes two failover problems in the packaged tgt.service (tgt 1.0.85):
- * - tgtd opens its port before the LUNs exist and drops each connection, which costs an initiator its whole login timeout.
- *   The drop-in adds the portal on the service address only once the LUNs exist.
- * - A stop cannot delete a target whose sessions are still closing, and tgtd then ignores SIGTERM until systemd times out.
- *   The drop-in kills tgtd at once. That is safe: confirmed writes are on disk, and clients resend the rest.
+ * - tgtd opens its port before the LUNs exist and drops each connection, which costs an initiator its whole
+ *   login timeout. The drop-in adds the portal on the service address only once the LUNs exist.
+ * - A stop cannot delete a target whose sessions are still closing, and tgtd then ignores SIGTERM until
+ *   systemd times out. The drop-in kills tgtd at once. That is safe: confirmed writes are on disk, and
+ *   clients resend the rest.
  * @param address the service address, which is up before the target starts
  */
 export function targetDropIn(address: string): string {
@@ -50,8 +52,9 @@ SuccessExitStatus=SIGKILL
 }
 
 /**
- * Returns /etc/ha.d/resource.d/iscsi-target, which takes the same arguments as the init script of the iSCSI Enterprise Target. `start`
- * returns when the target listens on the service address, and `stop` when no process has the LUN files open.
+ * Returns /etc/ha.d/resource.d/iscsi-target, which takes the same arguments as the init script of the iSCSI
+ * Enterprise Target. `start` returns when the target listens on the service address, and `stop` when no
+ * process has the LUN files open.
  */
 export function targetResourceScript(): string {
   return guestProgram(new URL('iscsi-target-resource.sh', import.meta.url));
@@ -60,7 +63,9 @@ export function targetResourceScript(): string {
 /** Shell command that prints what `targetProblems` reads. */
 export const showTarget = 'tgtadm --lld iscsi --op show --mode target';
 
-/** Returns the problems of the first target that tgtadm shows; none if it serves every file as the right LUN. */
+/**
+ * Returns the problems of the first target that tgtadm shows; none if it serves every file as the right LUN.
+ */
 export function targetProblems(text: string, { iqn, files }: FileTarget): string[] {
   const foundIqn = /^Target \d+: (\S+)$/m.exec(text)?.[1];
   if (foundIqn === undefined) return ['no target'];

@@ -27,15 +27,27 @@ export function mountSteps(
   ];
 }
 
-/** First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c, XS_TCP_INIT_REEST_TO). */
+/**
+ * First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c,
+ * XS_TCP_INIT_REEST_TO).
+ */
 const refusedSeconds = 3;
 /** TCP's maximum retransmission timeout (TCP_RTO_MAX). */
 const maxRtoSeconds = 120;
-/** TCP's initial retransmission timeout: 0.2 s (TCP_RTO_MIN) plus the round-trip time. No run has shown more than 0.23 s. */
+/**
+ * TCP's initial retransmission timeout: 0.2 s (TCP_RTO_MIN) plus the round-trip time. No run has shown more
+ * than 0.23 s.
+ */
 const initialRtoSeconds = { least: 0.2, most: 0.235 };
-/** Time allowed for reconnecting after a planned stop closes the connections. Clients retry every 3 s; runs took up to 6 s. */
+/**
+ * Time allowed for reconnecting after a planned stop closes the connections. Clients retry every 3 s; runs
+ * took up to 6 s.
+ */
 const afterCloseSeconds = 10;
-/** Longest time between two attempts of a client during a grace period (fs/nfs/nfs4proc.c, NFS4_POLL_RETRY_MAX). */
+/**
+ * Longest time between two attempts of a client during a grace period (fs/nfs/nfs4proc.c,
+ * NFS4_POLL_RETRY_MAX).
+ */
 export const graceRetrySeconds = 15;
 
 /** How long an NFSv4 server keeps the state of its clients: the lease time and the grace period. */
@@ -62,19 +74,28 @@ export interface NfsMount {
   options: string;
   /** The server's lease and grace times; absent for NFSv3. */
   nfs4Times?: NfsTimes | undefined;
-  /** Set if the new active server resets the clients' connections (portblock), so that they reconnect at once. */
+  /**
+   * Set if the new active server resets the clients' connections (portblock), so that they reconnect at once.
+   */
   resetsTcp?: boolean;
-  /** Set if the new active server has the list of clients (nfsdcld), and so ends its grace period when all have reconnected. */
+  /**
+   * Set if the new active server has the list of clients (nfsdcld), and so ends its grace period when all
+   * have reconnected.
+   */
   graceEndsEarly?: boolean;
 }
 
-/** Returns the longest time that NFS clients add to a stall after the service was unavailable for `downtimeSeconds`. */
+/**
+ * Returns the longest time that NFS clients add to a stall after the service was unavailable for
+ * `downtimeSeconds`.
+ */
 export function nfsClientTerms(
   downtimeSeconds: number,
   mount: NfsMount,
   cause: Takeover['cause'],
 ): Budget['terms'] {
-  // The grace period starts with nfsd and overlaps with reconnecting, so for NFSv4 each budget term covers all three phases.
+  // The grace period starts with nfsd and overlaps with reconnecting, so for NFSv4 each budget term covers
+  // all three phases.
   const phases = mount.nfs4Times === undefined ? ['reconnect'] : ['reconnect', 'grace', 'resume'];
   const reconnect = [cause === 'planned' ? afterClose : retransmission(downtimeSeconds, mount), refused];
   return [
@@ -83,7 +104,10 @@ export function nfsClientTerms(
   ].map((term) => ({ ...term, phases }));
 }
 
-/** Returns the longest delay that clients are expected to add to a stall, and whether it grows with the outage. */
+/**
+ * Returns the longest delay that clients are expected to add to a stall, and whether it grows with the
+ * outage.
+ */
 export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): ReturnType<Clients['timing']> {
   const grace =
     mount.nfs4Times === undefined
@@ -116,7 +140,9 @@ const refused = {
   from: 'the client waits this long after a refused connection, because the address is up before the NFS server',
 };
 
-/** Returns the longer of two waits: for the answer to a lost request, and for the next retransmission of TCP. */
+/**
+ * Returns the longer of two waits: for the answer to a lost request, and for the next retransmission of TCP.
+ */
 function retransmission(downtimeSeconds: number, { options, nfs4Times }: NfsMount): Budget['terms'][number] {
   const { timeoSeconds, retrans, givesUpSeconds } = nfsTimeouts(options);
   const renewalSeconds = nfs4Times === undefined ? Infinity : (2 / 3) * nfs4Times.leaseSeconds;
@@ -147,7 +173,10 @@ function retransmission(downtimeSeconds: number, { options, nfs4Times }: NfsMoun
   };
 }
 
-/** Returns the latest time of a client's next TCP retransmission, counted from the start of the outage. The timeout doubles each time. */
+/**
+ * Returns the latest time of a client's next TCP retransmission, counted from the start of the outage. The
+ * timeout doubles each time.
+ */
 function latestRetrySeconds(downtimeSeconds: number): number {
   let rtoMultiple = 1;
   while (rtoMultiple * initialRtoSeconds.least < downtimeSeconds) rtoMultiple = 2 * rtoMultiple + 1;

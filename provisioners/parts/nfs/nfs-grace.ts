@@ -8,9 +8,10 @@ import { graceRetrySeconds, type NfsTimes } from './nfs-client.ts';
 const everySeconds = 0.1;
 
 /**
- * Watches the grace period of NFSv4 on a server. The kernel logs its start, but logs its end only if the period ends early
- * (fs/nfsd/nfs4state.c). When the period expires, the only sign is that /proc/fs/nfsd/v4_end_grace changes to Y. The program prints a line
- * for each change of state and exits when its standard input closes.
+ * Watches the grace period of NFSv4 on a server. The kernel logs its start, but logs its end only if the
+ * period ends early (fs/nfsd/nfs4state.c). When the period expires, the only sign is that
+ * /proc/fs/nfsd/v4_end_grace changes to Y. The program prints a line for each change of state and exits when
+ * its standard input closes.
  */
 export function graceWatch(node: string): Monitor {
   const program = guestProgram(new URL('nfs-grace.pl', import.meta.url), { everySeconds });
@@ -18,8 +19,9 @@ export function graceWatch(node: string): Monitor {
 }
 
 /**
- * Returns the phases that an NFSv4 client goes through after a takeover: reconnect, grace and resume. The grace period cannot
- * delay a client that is not connected yet, so all the time until the server accepts the connection counts as `reconnect`.
+ * Returns the phases that an NFSv4 client goes through after a takeover: reconnect, grace and resume. The
+ * grace period cannot delay a client that is not connected yet, so all the time until the server accepts the
+ * connection counts as `reconnect`.
  * @param to the server that takes over
  * @param reconnecting the reconnect phase, as it would be without a grace period
  */
@@ -54,7 +56,10 @@ export function gracePhases(
   ];
 }
 
-/** Do not reword the events' texts: they are part of a run's digest, so older runs would no longer replay as identical. */
+/**
+ * Do not reword the events' texts: they are part of a run's digest, so older runs would no longer replay as
+ * identical.
+ */
 export function parseGraceLine(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);
   const state = /^grace (over|runs)$/.exec(stamped?.rest ?? '')?.[1];

@@ -4,7 +4,10 @@ export interface NfsTimeouts {
   timeoSeconds: number;
   /** How often the client retries before it considers the server unreachable. */
   retrans: number;
-  /** timeo × (retrans + 1): a soft mount then fails the operation, and TCP gives the connection up (TCP_USER_TIMEOUT). */
+  /**
+   * timeo × (retrans + 1): a soft mount then fails the operation, and TCP gives the connection up
+   * (TCP_USER_TIMEOUT).
+   */
   givesUpSeconds: number;
   soft: boolean;
 }
@@ -19,7 +22,9 @@ const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the stall budget
 const v3OnlyOptions = ['mountport', 'mountproto', 'mounthost', 'mountvers', 'lock', 'nolock', 'local_lock'];
 const v4OnlyOptions = ['clientaddr', 'migration', 'nomigration'];
 
-/** Reads the timeouts from mount options. If an option is given twice, the last value wins, as in mount(8). */
+/**
+ * Reads the timeouts from mount options. If an option is given twice, the last value wins, as in mount(8).
+ */
 export function nfsTimeouts(mountOptions: string): NfsTimeouts {
   const options = parseOptions(mountOptions);
   const timeoSeconds = Number(options.get('timeo') ?? tcpDefaults.timeo) / 10;
@@ -32,7 +37,10 @@ export function nfsTimeouts(mountOptions: string): NfsTimeouts {
   };
 }
 
-/** Returns a message for each mount option that conflicts with another one, with the NFS version (3, 4.1 ...), or with the writers. */
+/**
+ * Returns a message for each mount option that conflicts with another one, with the NFS version (3, 4.1 ...),
+ * or with the writers.
+ */
 export function mountOptionProblems(mountOptions: string, version: string): string[] {
   const options = parseOptions(mountOptions);
   const names = [...options.keys()];

@@ -7,8 +7,9 @@ import { systemOf } from '../guest/system.ts';
 import type { NfsTimes } from './nfs-client.ts';
 
 /**
- * Writes a drop-in of nfs-server.service. NFSv4.1 clients compare the server's scope, which the kernel takes from the host name of the
- * process that starts nfsd (RFC 8881, 2.10.4); both servers must present the same name, or clients refuse to reclaim.
+ * Writes a drop-in of nfs-server.service. NFSv4.1 clients compare the server's scope, which the kernel takes
+ * from the host name of the process that starts nfsd (RFC 8881, 2.10.4); both servers must present the same
+ * name, or clients refuse to reclaim.
  */
 export function nfsScopeStep(why: string): PlanStep {
   const dropIn = [
@@ -31,19 +32,20 @@ export const nfsUnits = [
 ] as const;
 
 /**
- * Returns the units to disable: nfs-server.service starts them, but they are needed only to re-export NFS mounts. fsidd(8), new
- * in Debian 13, would keep a file in /var/lib/nfs open.
+ * Returns the units to disable: nfs-server.service starts them, but they are needed only to re-export NFS
+ * mounts. fsidd(8), new in Debian 13, would keep a file in /var/lib/nfs open.
  */
 export function unusedNfsUnits(settings: Settings): string[] {
   return systemOf(settings).name === 'debian-12' ? [] : ['fsidd.service'];
 }
 
 /**
- * Returns /etc/ha.d/resource.d/nfs-kernel-server, which heartbeat prefers to the init script of that name. The init script of Debian 12
- * calls systemctl, whose `status` never prints "running", and whose `stop` leaves statd and nfsdcld running with files open on the
- * replicated file system, so that it cannot be unmounted.
- * @param keepsClients whether to preserve statd's list of clients during a stop. Since Linux 6.4, lockd clears the list when it stops, so
- * the next server would not ask the clients to reclaim their locks
+ * Returns /etc/ha.d/resource.d/nfs-kernel-server, which heartbeat prefers to the init script of that name.
+ * The init script of Debian 12 calls systemctl, whose `status` never prints "running", and whose `stop`
+ * leaves statd and nfsdcld running with files open on the replicated file system, so that it cannot be
+ * unmounted.
+ * @param keepsClients whether to preserve statd's list of clients during a stop. Since Linux 6.4, lockd
+ *   clears the list when it stops, so the next server would not ask the clients to reclaim their locks
  */
 export function nfsResourceScript(keepsClients = false): string {
   const stop = `systemctl stop ${nfsUnits.join(' ')} || exit 1`;

@@ -10,7 +10,9 @@ const timeDescriptions = {
     'opens are refused. It ends early when all clients have reclaimed.',
 };
 
-/** Returns the settings for the NFSv4 lease time and grace period. `note` is appended to their descriptions. */
+/**
+ * Returns the settings for the NFSv4 lease time and grace period. `note` is appended to their descriptions.
+ */
 export const nfsTimeSettings = (note = ''): Setting[] =>
   Object.entries(timeDescriptions).map(([name, description]) => ({
     name,

@@ -12,7 +12,10 @@ import { nfsClientTerms, nfsClientTiming, type NfsTimes, type NfsMount } from '.
 import { gracePhases, graceWatch } from './nfs-grace.ts';
 import { nfsTimeouts } from './nfs-options.ts';
 
-/** After a kill, start only mountd again (`startsAlone`). Restarting its unit would also restart nfsd, and drop all locks. */
+/**
+ * After a kill, start only mountd again (`startsAlone`). Restarting its unit would also restart nfsd, and
+ * drop all locks.
+ */
 export const mountDaemon: Daemon = { process: 'rpc.mountd', service: 'nfs-mountd', startsAlone: true };
 
 export const nfsdPart: Part = {
@@ -47,7 +50,10 @@ interface NfsLayout extends Replica {
   recordsFolder: string;
 }
 
-/** Describes an NFS export of a replicated file system. The caller adds `starts`, the phases of the service's startup. */
+/**
+ * Describes an NFS export of a replicated file system. The caller adds `starts`, the phases of the service's
+ * startup.
+ */
 export function nfsService(layout: NfsLayout, setup: NfsClientSetup): Omit<ServiceModel, 'starts'> {
   const { mountPoint, exported, clientMountPoint, recordsFolder } = layout;
   return {
@@ -103,7 +109,10 @@ export function nfsClients(mountPoint: string, recordsFolder: string, setup: Nfs
   };
 }
 
-/** Returns the options of the NFS mount at `mountPoint` as /proc/mounts shows them, including the kernel's defaults. */
+/**
+ * Returns the options of the NFS mount at `mountPoint` as /proc/mounts shows them, including the kernel's
+ * defaults.
+ */
 export function mountedOptions(mounts: string, mountPoint: string): string | undefined {
   return mounts
     .split('\n')
@@ -116,7 +125,10 @@ function describeMount(version: string, options: string): string {
   return `NFS ${version}, ${soft ? 'soft' : 'hard'}, timeo=${timeoSeconds * 10}, retrans=${retrans}`;
 }
 
-/** Checks the lease and grace times. Also checks that nfsdcld's client list is replicated: without it, reclaims are refused. */
+/**
+ * Checks the lease and grace times. Also checks that nfsdcld's client list is replicated: without it,
+ * reclaims are refused.
+ */
 export function allowsReclaim(
   mountPoint: string,
   { leaseSeconds, graceSeconds }: NfsTimes,

@@ -1,4 +1,5 @@
-// Drop-ins for clusters with fencing: one delays Corosync at boot, the other stops it together with Pacemaker.
+// Drop-ins for clusters with fencing: one delays Corosync at boot, the other stops it together with
+// Pacemaker.
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { servers } from '../cluster/machines.ts';
@@ -25,7 +26,10 @@ export function bootDelaySeconds(values: Settings): number {
   return values['corosync.bootDelay'] === true ? Math.ceil(detectionMs(values) / 1000) + 1 : 0;
 }
 
-/** Delays Corosync until the system has been up for `seconds`. This adds no delay to a slow boot or to a later restart of Corosync. */
+/**
+ * Delays Corosync until the system has been up for `seconds`. This adds no delay to a slow boot or to a later
+ * restart of Corosync.
+ */
 export function bootDelaySteps(seconds: number): PlanStep[] {
   if (seconds === 0) return [];
   const dropIn = `[Service]
@@ -40,7 +44,10 @@ TimeoutStartSec=${seconds + 90}
   ];
 }
 
-/** Stops Corosync whenever Pacemaker is stopped, as `pcs cluster stop` does. A restart of Pacemaker leaves it running. */
+/**
+ * Stops Corosync whenever Pacemaker is stopped, as `pcs cluster stop` does. A restart of Pacemaker leaves it
+ * running.
+ */
 export function stopTogetherSteps(values: Settings): PlanStep[] {
   if (values['corosync.stopsWithPacemaker'] !== true) return [];
   return [

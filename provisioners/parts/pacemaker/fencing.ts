@@ -10,9 +10,10 @@ import { file, run } from '../guest/steps.ts';
 import { primitive, timeouts } from './pacemaker-cib.ts';
 
 /**
- * Returns the lab's fence agent (ClusterLabs, FenceAgentAPI.md). It reads options from standard input, or from arguments when run by hand.
- * It exits with 0 for success or "on", 2 for "off", and 1 for an error. It sends requests to the host through a port; see
- * lab/machines/fabric/fence-request.ts for the protocol. It is written in Perl, which all the articles' systems have.
+ * Returns the lab's fence agent (ClusterLabs, FenceAgentAPI.md). It reads options from standard input, or
+ * from arguments when run by hand. It exits with 0 for success or "on", 2 for "off", and 1 for an error. It
+ * sends requests to the host through a port; see lab/machines/fabric/fence-request.ts for the protocol. It is
+ * written in Perl, which all the articles' systems have.
  */
 export function fenceAgent(): string {
   return guestProgram(new URL('fence-agent.pl', import.meta.url), { fenceDevice });
@@ -26,7 +27,8 @@ export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
       why: 'Pacemaker finds its agents by their names, fence_*, in this folder.',
     }),
     run(servers, 'Ask the host for the servers that it can power off', testCommands, {
-      // On a replacement server, Pacemaker has already failed to run the missing agent, so clear those failures.
+      // On a replacement server, Pacemaker has already failed to run the missing agent, so clear those
+      // failures.
       onReplacement: [...testCommands, 'crm_resource --cleanup'],
     }),
   ];
@@ -59,8 +61,9 @@ export function fenceBan(server: string): Element {
 }
 
 /**
- * Returns no-quorum-policy. With `ignore`, a server fenced during a partition would boot alone and fence the active server. With `stop`, it
- * waits until it has seen its peer (two_node implies wait_for_all), and the survivor keeps quorum (votequorum(5)).
+ * Returns no-quorum-policy. With `ignore`, a server fenced during a partition would boot alone and fence the
+ * active server. With `stop`, it waits until it has seen its peer (two_node implies wait_for_all), and the
+ * survivor keeps quorum (votequorum(5)).
  */
 export function quorumPolicy(fenced: boolean): 'ignore' | 'stop' {
   return fenced ? 'stop' : 'ignore';

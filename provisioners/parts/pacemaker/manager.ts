@@ -19,12 +19,18 @@ export interface PacemakerOptions extends TakeoverOptions {
   files: readonly string[];
   /** The id of the promotable clone of DRBD. */
   promotable: string;
-  /** Set if there is no DRBD: the servers that may run the service. `promotable` is then the id of the service itself. */
+  /**
+   * Set if there is no DRBD: the servers that may run the service. `promotable` is then the id of the service
+   * itself.
+   */
   anyOf?: readonly string[];
   failsBack?: boolean;
   /** The longest interval and the longest timeout of any monitor operation. */
   monitors: { intervalSeconds: number; timeoutSeconds: number };
-  /** The failure-timeout values of the resources, in seconds. After each of them, Pacemaker may retry a failed resource. */
+  /**
+   * The failure-timeout values of the resources, in seconds. After each of them, Pacemaker may retry a failed
+   * resource.
+   */
   failureTimeouts: readonly number[];
   /** Returns the failure-timeout of one resource, or 0. Needed only if the resources differ. */
   failureTimeoutOf?: (resource: string) => number;
@@ -40,7 +46,9 @@ export interface PacemakerOptions extends TakeoverOptions {
 
 /** The default of dc-deadtime (pacemaker-controld(7)). */
 export const dcDeadtimeSeconds = 20;
-/** A ban that lasts longer than this is treated as permanent, so runs do not wait for the failback after it. */
+/**
+ * A ban that lasts longer than this is treated as permanent, so runs do not wait for the failback after it.
+ */
 export const longestBanMs = 15 * 60_000;
 
 /** Pacemaker 2.1 or 3.0 with Corosync 3.1. */
@@ -148,9 +156,10 @@ function retryLimitsOf(settings: Settings): NonNullable<Waits['retryLimits']> {
 }
 
 /**
- * Returns commands that move the service with bans, which last until they are cleared (crm_resource(8)). A location preference would not
- * work, because it cannot outweigh an infinite stickiness. With DRBD, bans the active server from the promoted role.
- * Without DRBD, `anyOf` lists the servers that may run the service, and all but the destination are banned.
+ * Returns commands that move the service with bans, which last until they are cleared (crm_resource(8)). A
+ * location preference would not work, because it cannot outweigh an infinite stickiness. With DRBD, bans the
+ * active server from the promoted role. Without DRBD, `anyOf` lists the servers that may run the service, and
+ * all but the destination are banned.
  */
 function movesOf(
   resource: string,
@@ -174,7 +183,10 @@ function movesOf(
   return { standby: (from) => pinTo(othersThan(from, anyOf)[0] ?? from), takeover: pinTo, forget };
 }
 
-/** Returns the health condition for a ban. It passes, with a note, if an operator set the ban, or if it expires within `longestBanMs`. */
+/**
+ * Returns the health condition for a ban. It passes, with a note, if an operator set the ban, or if it
+ * expires within `longestBanMs`.
+ */
 function banCondition(
   { resource, cause }: ClusterStatus['bans'][number],
   server: string,

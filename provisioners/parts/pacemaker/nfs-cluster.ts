@@ -79,8 +79,8 @@ export function corosyncSteps(
 }
 
 /**
- * Returns the CIB for a configuration that has the resources drbd-master and group-nfs. It adds fencing, ties the group to the promoted
- * replica, and makes the service start on the first server.
+ * Returns the CIB for a configuration that has the resources drbd-master and group-nfs. It adds fencing, ties
+ * the group to the promoted replica, and makes the service start on the first server.
  */
 export function nfsCib(
   settings: Settings,
@@ -122,10 +122,11 @@ function loadConfigurationStep(settings: Settings): PlanStep {
 }
 
 /**
- * Loads the CIB and waits until the first server exports a folder. Then removes the constraint that chose that server, and waits
- * until the standby holds no resources.
+ * Loads the CIB and waits until the first server exports a folder. Then removes the constraint that chose
+ * that server, and waits until the standby holds no resources.
  * @param start.checks further commands that must succeed on the first server
- * @param start.afterwards a sentence for the plan that says where the service runs once the constraint is removed
+ * @param start.afterwards a sentence for the plan that says where the service runs once the constraint is
+ *   removed
  * @param start.mount the start of the line in /proc/mounts that must be absent on the standby
  */
 export function startServiceSteps(

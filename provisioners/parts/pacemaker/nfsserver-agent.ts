@@ -1,7 +1,7 @@
 /**
  * In the resource-agents of CentOS 7.2, `monitor` starts the NFS daemons if they are down
- * (bz1304370-nfsserver-fix-systemd-status-detection.patch), so monitoring the standby starts a second server. An agent with
- * this bug contains the following text.
+ * (bz1304370-nfsserver-fix-systemd-status-detection.patch), so monitoring the standby starts a second server.
+ * An agent with this bug contains the following text.
  */
 const startsInMonitor = 'nfsserver_start frommonitor';
 

@@ -82,7 +82,10 @@ export function clone(id: string, resource: Element, meta: Values = {}): Element
   return element('clone', { id }, resource, ...nvset('meta_attributes', `${id}-meta`, meta));
 }
 
-/** Returns the colocation and order constraints that start `resource` where `leader` has been started or promoted. */
+/**
+ * Returns the colocation and order constraints that start `resource` where `leader` has been started or
+ * promoted.
+ */
 export function follows(
   resource: string,
   leader: string,

@@ -3,7 +3,10 @@ import { syslogLine } from '../../../lab/results/events/log-lines.ts';
 import type { MonitorEvent } from '../../../lab/stack.ts';
 import { eventIn, type Meanings } from '../guest/logging.ts';
 
-/** Maps log lines to events, for what Corosync 3.1 and Pacemaker 2.1 and 3.0 send to syslog at their default log levels. */
+/**
+ * Maps log lines to events, for what Corosync 3.1 and Pacemaker 2.1 and 3.0 send to syslog at their default
+ * log levels.
+ */
 const meanings: Meanings = [
   { pattern: /\[TOTEM *\] Token has not been received in \d+ ms/, kind: 'peer-late' },
   { pattern: /\[TOTEM *\] A processor failed, forming new configuration/, kind: 'token-lost' },
@@ -36,12 +39,15 @@ const meanings: Meanings = [
   { pattern: /\bINFO: directory (?<subject>\/\S+) exported$/, kind: 'serving' },
 ];
 
-/** Parses a line of the cluster's log: `<RFC 3339 stamp> <node> <tag>: <text>`. Routine lines give no event. */
+/**
+ * Parses a line of the cluster's log: `<RFC 3339 stamp> <node> <tag>: <text>`. Routine lines give no event.
+ */
 export function parsePacemakerLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed === undefined) return undefined;
   const { guestMs, tag } = parsed;
-  // Skip duplicates: every Pacemaker daemon logs a node's change of state, but only the controller acts on it.
+  // Skip duplicates: every Pacemaker daemon logs a node's change of state, but only the controller acts on
+  // it.
   if (/^pacemaker-(?:attrd|based|fenced)$/.test(tag) && / state is now /.test(parsed.text)) return undefined;
   const text = parsed.text.trim();
   const event = eventIn({ text, guestMs }, 'cluster', meanings);

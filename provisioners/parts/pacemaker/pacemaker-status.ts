@@ -11,7 +11,10 @@ export interface ClusterStatus {
   quorate: boolean;
   /** The failed, blocked or unmanaged resources, each as its id followed by its problems. */
   failing: string[];
-  /** The bans that failures and manual moves have left behind. A cluster serves normally with them, until it needs the banned node. */
+  /**
+   * The bans that failures and manual moves have left behind. A cluster serves normally with them, until it
+   * needs the banned node.
+   */
   bans: { node: string; resource: string; cause: 'failures' | 'fence-peer' | 'move' }[];
 }
 
@@ -47,7 +50,10 @@ const Status = z.looseObject({
   }),
 });
 
-/** Parses the XML of crm_mon. Returns undefined for other text, such as the error that crm_mon prints if the cluster is not running. */
+/**
+ * Parses the XML of crm_mon. Returns undefined for other text, such as the error that crm_mon prints if the
+ * cluster is not running.
+ */
 export function parseStatus(xml: string): ClusterStatus | undefined {
   // Loaded here, because most commands read no status and start faster without it.
   const { XMLParser } = createRequire(import.meta.url)('fast-xml-parser') as typeof FastXmlParser;

@@ -14,10 +14,16 @@ export function membersStep(servers: readonly string[]): WaitStep {
 export const idleCommand =
   'dc=$(crmadmin -q -D 2>&1); state=$(crmadmin -S "$dc" 2>&1); echo "$dc: $state"; case "$state" in *S_IDLE*) ;; *) false ;; esac';
 
-/** Fails, and prints the status, if a start has failed. By default, a failed start bans the resource from the node, even if the cluster looks healthy. */
+/**
+ * Fails, and prints the status, if a start has failed. By default, a failed start bans the resource from the
+ * node, even if the cluster looks healthy.
+ */
 export const noFailedStartCommand = `if ${statusCommand} | grep -q '<failure .* task="start"'; then crm_mon -1r >&2; exit 1; fi`;
 
-/** Patches DRBD's crm-fence-peer.sh on Debian 13, so that it understands the node states of newer Pacemaker releases. */
+/**
+ * Patches DRBD's crm-fence-peer.sh on Debian 13, so that it understands the node states of newer Pacemaker
+ * releases.
+ */
 export function fencePeerStep(servers: readonly string[]): RunStep {
   const timestampsToWords =
     'case $in_ccm in 0) in_ccm=false;; [1-9]*) in_ccm=true;; esac; case $crmd in 0) crmd=offline;; [1-9]*) crmd=online;; esac';

@@ -13,8 +13,9 @@ export interface FenceDelay {
   /** The delay is random, and `seconds` is its maximum. */
   isRandom?: boolean;
   /**
-   * Set if the fence device or a watchdog causes the delay; the fence phase then lasts until Pacemaker confirms the fencing.
-   * `why` explains the delay in reports. `risk` describes the danger of a shorter delay; if it is unset, lab does not advise one.
+   * Set if the fence device or a watchdog causes the delay; the fence phase then lasts until Pacemaker
+   * confirms the fencing. `why` explains the delay in reports. `risk` describes the danger of a shorter
+   * delay; if it is unset, lab does not advise one.
    */
   ofDevice?: { why: string; risk?: string };
 }
@@ -26,22 +27,29 @@ export interface TakeoverOptions {
   fenceDelays: (victim: string) => readonly FenceDelay[];
   /** The id of the resource that starts first, which is DRBD unless the disk is shared. */
   drbd: string;
-  /** The time that Corosync adds to the token timeout in clusters of more than two nodes (token_coefficient). */
+  /**
+   * The time that Corosync adds to the token timeout in clusters of more than two nodes (token_coefficient).
+   */
   furtherTokenMs?: number;
   /** How long a quorum device may take to vote after a change. */
   voteMs?: number;
 }
 
 /**
- * Seconds allowed for Pacemaker to elect a designated controller, compute the transition, promote DRBD and start the group. Emulated
- * machines took 19 to 38 s, half of which was spent starting the NFS server.
+ * Seconds allowed for Pacemaker to elect a designated controller, compute the transition, promote DRBD and
+ * start the group. Emulated machines took 19 to 38 s, half of which was spent starting the NFS server.
  */
 const resourcesSeconds = { emulated: 39, accelerated: 10 };
-/** Seconds allowed for fencing: Pacemaker decides to fence and runs the fence agent, and the host resets the machine. */
+/**
+ * Seconds allowed for fencing: Pacemaker decides to fence and runs the fence agent, and the host resets the
+ * machine.
+ */
 const fenceSeconds = { emulated: 10, accelerated: 5 };
 /** Seconds allowed for stopping the group and demoting DRBD. */
 const releaseSeconds = { emulated: 30, accelerated: 10 };
-/** If DRBD refuses the promotion, the resource agent retries after a second (drbd_promote in ocf:linbit:drbd). */
+/**
+ * If DRBD refuses the promotion, the resource agent retries after a second (drbd_promote in ocf:linbit:drbd).
+ */
 const promotionRetry: Timer = {
   name: 'another try',
   phase: 'promote',
@@ -51,7 +59,9 @@ const promotionRetry: Timer = {
   from: 'the resource agent repeats a refused promotion after a second',
 };
 
-/** Returns how long Corosync needs to declare a silent server lost: the token timeout plus the consensus time. */
+/**
+ * Returns how long Corosync needs to declare a silent server lost: the token timeout plus the consensus time.
+ */
 export function detectionMs(
   settings: Settings,
   { furtherTokenMs = 0 }: Pick<TakeoverOptions, 'furtherTokenMs'> = {},
@@ -95,8 +105,8 @@ function adviceToShorten({ setting, ofDevice }: FenceDelay): Advice[] {
 }
 
 /**
- * Returns the delays of a takeover. A planned takeover has no timers. The work of all agents, including the fence agent, is covered by
- * allowances: fixed times in the budget.
+ * Returns the delays of a takeover. A planned takeover has no timers. The work of all agents, including the
+ * fence agent, is covered by allowances: fixed times in the budget.
  * @param starts the phases in which the service starts
  */
 export function takeoverDelays(
@@ -125,7 +135,8 @@ export function takeoverDelays(
   if (!options.fences) return [...timers, start('decide')];
   const from = `allowance for switching the lost server off and on, on ${host} machines`;
   const fence = { name: 'fence', seconds: fenceSeconds[host], from, phases: ['fence'] };
-  // The election happens in the fence phase, and the decision to start the group in the decide phase, so the allowance spans both.
+  // The election happens in the fence phase, and the decision to start the group in the decide phase, so the
+  // allowance spans both.
   return [...timers, fence, start('fence', 'decide')];
 }
 

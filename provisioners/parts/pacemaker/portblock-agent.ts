@@ -14,8 +14,9 @@ interface PortblockLayout {
 export const portblockAgent = 'ocf:lab:portblock';
 
 /**
- * Copies the agent `portblock` with a correction. The agent in resource-agents 4.12 looks for its rule as `DROP tcp`, but iptables 1.8.9
- * prints `DROP 6`. So it never finds the rule, and never removes it (ClusterLabs/resource-agents, pull request 1924).
+ * Copies the agent `portblock` with a correction. The agent in resource-agents 4.12 looks for its rule as
+ * `DROP tcp`, but iptables 1.8.9 prints `DROP 6`. So it never finds the rule, and never removes it
+ * (ClusterLabs/resource-agents, pull request 1924).
  */
 export function portblockStep(servers: readonly string[]): PlanStep {
   return run(
@@ -33,8 +34,9 @@ export function portblockStep(servers: readonly string[]): PlanStep {
 }
 
 /**
- * Returns the parameters of the first and the last member of a group. They keep the NFS port blocked while the other members start and
- * stop, and then reset the TCP connections that the previous server has listed in `connectionsDirectory`.
+ * Returns the parameters of the first and the last member of a group. They keep the NFS port blocked while
+ * the other members start and stop, and then reset the TCP connections that the previous server has listed in
+ * `connectionsDirectory`.
  */
 export function portblockParams({
   service,
@@ -52,7 +54,10 @@ export function portblockParams({
   };
 }
 
-/** Waits until portblock's monitor action has saved the clients' connections. An earlier failover could not reset them. */
+/**
+ * Waits until portblock's monitor action has saved the clients' connections. An earlier failover could not
+ * reset them.
+ */
 export function connectionsListedStep({ service, connectionsDirectory }: PortblockLayout): PlanStep {
   const list = `${connectionsDirectory}/${service}`;
   return wait(

@@ -1,8 +1,14 @@
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 
-/** Scripts that show what a virtual machine would find if it were booted from a disk image now. The image stays as it is. */
+/**
+ * Scripts that show what a virtual machine would find if it were booted from a disk image now. The image
+ * stays as it is.
+ */
 
-/** Runs commands on `$copy`, a copy of the image whose journal is replayed as the kernel does at mount (e2fsck(8)). */
+/**
+ * Runs commands on `$copy`, a copy of the image whose journal is replayed as the kernel does at mount
+ * (e2fsck(8)).
+ */
 function onCopy(image: string, commands: readonly string[]): string {
   return [
     'copy=$(mktemp -p /dev/shm)',
@@ -13,7 +19,10 @@ function onCopy(image: string, commands: readonly string[]): string {
   ].join('\n');
 }
 
-/** Prints a line of base64 for each of these files inside the image (debugfs(8)). A file that damage has made unreadable counts as empty, i.e. lost. */
+/**
+ * Prints a line of base64 for each of these files inside the image (debugfs(8)). A file that damage has made
+ * unreadable counts as empty, i.e. lost.
+ */
 export function printFromDisk(image: string, paths: readonly string[]): string {
   return onCopy(
     image,
@@ -21,7 +30,9 @@ export function printFromDisk(image: string, paths: readonly string[]): string {
   );
 }
 
-/** Returns a command that prints the exit status and output of a read-only e2fsck, for `diskProblem` to parse. */
+/**
+ * Returns a command that prints the exit status and output of a read-only e2fsck, for `diskProblem` to parse.
+ */
 export function fsckCommand(image: string): string {
   return onCopy(image, [
     'status=0; said=$(e2fsck -f -n "$copy" 2>&1) || status=$?',

@@ -1,4 +1,7 @@
-/** User-Mode Linux as the hypervisor of a node: a unit that runs a virtual machine, and a heartbeat resource that controls the unit. */
+/**
+ * User-Mode Linux as the hypervisor of a node: a unit that runs a virtual machine, and a heartbeat resource
+ * that controls the unit.
+ */
 
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
@@ -16,7 +19,10 @@ export interface VmHost {
   /** `nic` connects the node to the clients; `tap` connects it to the virtual machine. */
   nic: string;
   tap: string;
-  /** The time limits for the shutdown, after which the virtual machine is killed, and for the start, after which the resource fails. */
+  /**
+   * The time limits for the shutdown, after which the virtual machine is killed, and for the start, after
+   * which the resource fails.
+   */
   stopSeconds: number;
   startSeconds: number;
 }
@@ -29,9 +35,10 @@ export const consoleLog = '/var/log/vm-console.log';
 export const consoleLogging = `:programname, isequal, "${consoleTag}" -${consoleLog}\n& stop\n`;
 
 /**
- * Returns the unit of the virtual machine. It is not enabled, because heartbeat starts it. The guest's memory is a file in TMPDIR.
- * `setarch -R` turns off address space randomisation, which would make that file larger than the guest's memory.
- * `ubd0s` opens the disk with O_SYNC. The ubd driver of Linux 6.1 drops flushes, so a power cut would otherwise lose synced data.
+ * Returns the unit of the virtual machine. It is not enabled, because heartbeat starts it. The guest's memory
+ * is a file in TMPDIR. `setarch -R` turns off address space randomisation, which would make that file larger
+ * than the guest's memory. `ubd0s` opens the disk with O_SYNC. The ubd driver of Linux 6.1 drops flushes, so
+ * a power cut would otherwise lose synced data.
  */
 export function vmUnit(vm: VmHost): string {
   const { name, image, memoryMib, tap, stopSeconds } = vm;
@@ -56,23 +63,28 @@ StandardInput=null
 }
 
 /**
- * Returns a program that sends Ctrl-Alt-Del through the management console of User-Mode Linux (arch/um/drivers/mconsole.h: magic, version,
- * length, text), and waits until the process has exited. The unit's TimeoutStopSec limits the wait.
+ * Returns a program that sends Ctrl-Alt-Del through the management console of User-Mode Linux
+ * (arch/um/drivers/mconsole.h: magic, version, length, text), and waits until the process has exited. The
+ * unit's TimeoutStopSec limits the wait.
  */
 export function vmShutdownProgram(): string {
   return guestProgram(new URL('vm-shutdown.pl', import.meta.url));
 }
 
 /**
- * Returns /etc/ha.d/resource.d/vm, which haresources calls as vm::NAME. It adds a route to the virtual machine, enables proxy ARP and
- * announces the address. Proxy ARP answers only for this address, because no other address of the subnet is routed over another interface.
- * `start` returns when the web server of the virtual machine answers.
+ * Returns /etc/ha.d/resource.d/vm, which haresources calls as vm::NAME. It adds a route to the virtual
+ * machine, enables proxy ARP and announces the address. Proxy ARP answers only for this address, because no
+ * other address of the subnet is routed over another interface. `start` returns when the web server of the
+ * virtual machine answers.
  */
 export function vmResourceScript(vm: VmHost): string {
   return guestProgram(new URL('vm-resource.sh', import.meta.url), { ...vm });
 }
 
-/** Maps console lines to events: kernel messages (Linux 6.1), and the `vm: ` lines that the guest's scripts print. */
+/**
+ * Maps console lines to events: kernel messages (Linux 6.1), and the `vm: ` lines that the guest's scripts
+ * print.
+ */
 const meanings: Meanings = [
   // User-Mode Linux prints this line first. The kernel's messages follow once it has a console.
   { pattern: /^Core dump limits/, kind: 'vm-started' },
@@ -86,7 +98,10 @@ const meanings: Meanings = [
   { pattern: /\b(?:EXT4-fs error|I\/O error|BUG|Oops|hung task)\b/, kind: 'log' },
 ];
 
-/** Parses a line of the console log. Kernel boot messages give an event only if they mark a boot step or an error. */
+/**
+ * Parses a line of the console log. Kernel boot messages give an event only if they mark a boot step or an
+ * error.
+ */
 export function parseConsoleLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed?.tag !== consoleTag) return undefined;

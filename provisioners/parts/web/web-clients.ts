@@ -39,7 +39,10 @@ export function httpTimeoutProblems(values: Settings): string[] {
   ];
 }
 
-/** Returns the shell command that sends one request from a node; it prints the answer as http-request.pl describes. */
+/**
+ * Returns the shell command that sends one request from a node; it prints the answer as http-request.pl
+ * describes.
+ */
 export function httpRequest(
   { address, port }: { address: string; port: number },
   method: 'GET' | 'PUT',
@@ -50,7 +53,10 @@ export function httpRequest(
   return perlCommand(program, method, address, port, path, body);
 }
 
-/** Describes clients that abandon a request after a timeout and send the next one. `setting` names that timeout. */
+/**
+ * Describes clients that abandon a request after a timeout and send the next one. `setting` names that
+ * timeout.
+ */
 export function clientsWithTimeout(
   settings: Settings,
   setting: string,

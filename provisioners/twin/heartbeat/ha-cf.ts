@@ -111,7 +111,9 @@ function replaceLegacyFailback({ layout, server, settings, options, lines }: Dra
   );
 }
 
-/** Appends the changed settings that have no line in the user's file. Names with a dot belong to other files. */
+/**
+ * Appends the changed settings that have no line in the user's file. Names with a dot belong to other files.
+ */
 function addChangedSettings({ server, settings, lines }: Draft): void {
   for (const { setting, written, text } of changedTunables(server.configuration, settings))
     if (written.length === 0 && !setting.name.includes('.'))

@@ -13,9 +13,10 @@ import { serverNamed } from '../servers.ts';
 import { hasFenceDevice, heartbeatSteps } from './steps.ts';
 
 /**
- * Detects that heartbeat has given up starting the service. 30 s after a failed start, ResourceManager makes the node go standby.
- * After `standby [foreign]`, the usual case, the node never retries its own resources, so the failure is final.
- * After `standby [all]`, the peer may hand the resources back, so wait for a second failure at least 30 s after the first.
+ * Detects that heartbeat has given up starting the service. 30 s after a failed start, ResourceManager makes
+ * the node go standby. After `standby [foreign]`, the usual case, the node never retries its own resources,
+ * so the failure is final. After `standby [all]`, the peer may hand the resources back, so wait for a second
+ * failure at least 30 s after the first.
  */
 export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeless {
   return async ({ seen, ask }) => {
@@ -38,7 +39,10 @@ export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeles
   };
 }
 
-/** Reports the links to the peer that are not known to be up. The list comes from heartbeat, because each server can have its own ha.cf. */
+/**
+ * Reports the links to the peer that are not known to be up. The list comes from heartbeat, because each
+ * server can have its own ha.cf.
+ */
 const deadLinks: NonNullable<Manager['obstacles']> = (server) => ({
   commands: {
     links:
@@ -64,8 +68,8 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
   return {
     title: 'heartbeat',
     preferred,
-    // Reject only timers that keep heartbeat from starting. It merely warns of a bad warntime, and initdead is checked below,
-    // so the two overrides disable those checks.
+    // Reject only timers that keep heartbeat from starting. It merely warns of a bad warntime, and initdead
+    // is checked below, so the two overrides disable those checks.
     validate: (settings) => [
       ...timerProblems({ ...settings, warntime: 0, initdead: Infinity }),
       ...(numberSetting(settings, 'initdead') < numberSetting(settings, 'deadtime')

@@ -93,7 +93,9 @@ function replacedProcesses(layout: Layout, { lines }: Keepalived): ReplacedCheck
   });
 }
 
-/** Returns the command of a check, and the statements of the user's scripts that it calls, directly or not. */
+/**
+ * Returns the command of a check, and the statements of the user's scripts that it calls, directly or not.
+ */
 function linesRunBy({ scripts }: Keepalived, command: Option): string[] {
   const lines = new Set([command.value]);
   for (const line of lines)

@@ -19,7 +19,10 @@ import { mountPointsOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
 
-/** Kernel and network events that show that a resource has started. keepalived does not log what its scripts do. */
+/**
+ * Kernel and network events that show that a resource has started. keepalived does not log what its scripts
+ * do.
+ */
 const startEvents: Partial<Record<ResourceKind, Ending[]>> = {
   address: [['address-added']],
   drbd: [['promoted']],
@@ -47,8 +50,8 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
 }
 
 /**
- * Detects that keepalived's scripts, which run only once, have ended without starting the service. Units and programs that they
- * started may need more time, so this reports nothing while any of those is still busy.
+ * Detects that keepalived's scripts, which run only once, have ended without starting the service. Units and
+ * programs that they started may need more time, so this reports nothing while any of those is still busy.
  */
 export function givenUp(layout: Layout, node: string): Hopeless {
   const command = [
@@ -153,7 +156,8 @@ function modelOf(layout: Layout, settings: Settings): Manager {
       phase(cause === 'planned' ? 'release' : 'detect', { on: to, ends: [['became-master']], settings }),
     ],
     delays: ({ cause, emulated }, starts) => [
-      // A planned takeover does not wait for missed advertisements, but its stall budget allows the same time.
+      // A planned takeover does not wait for missed advertisements, but its stall budget allows the same
+      // time.
       ...(cause === 'planned' ? termsOf([{ ...advertisements, phase: 'release' }]) : [advertisements]),
       ...(layout.storage.resources.length === 0 ? [] : [replication]),
       {

@@ -1,6 +1,8 @@
 import { basename } from 'node:path/posix';
 
-/** Something that a health check needs in order to pass. For an `account`, `name` is the client that logs in. */
+/**
+ * Something that a health check needs in order to pass. For an `account`, `name` is the client that logs in.
+ */
 export interface Probe {
   kind: 'unit' | 'process' | 'program' | 'account' | 'host' | 'port';
   name: string;

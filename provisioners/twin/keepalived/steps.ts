@@ -16,7 +16,10 @@ import { replacedChecks, type ReplacedCheck } from './checks.ts';
 /** How much lower the second server's priority is set if the user gave only one keepalived.conf. */
 const priorityGap = 10;
 
-/** Returns the server with the higher priority. If only one file was given, returns the server to which the file belongs. */
+/**
+ * Returns the server with the higher priority. If only one file was given, returns the server to which the
+ * file belongs.
+ */
 export function masterOf({ servers, configuration }: Layout): Server {
   if (hasOneFile(servers)) return servers[vrrpOwner(configuration)] ?? servers[0];
   return servers[priorityOf(servers[1]) > priorityOf(servers[0]) ? 1 : 0];
@@ -27,8 +30,9 @@ function priorityOf({ configuration: { keepalived } }: Server): number {
 }
 
 /**
- * Returns whether the former master still has the higher priority when it rejoins. It is passive then, so any vrrp_script that
- * tests for a mount, a DRBD primary or a running service fails, and the script's weight counts against its priority.
+ * Returns whether the former master still has the higher priority when it rejoins. It is passive then, so any
+ * vrrp_script that tests for a mount, a DRBD primary or a running service fails, and the script's weight
+ * counts against its priority.
  */
 export function outranksPeerOnReturn(layout: Layout): boolean {
   const master = masterOf(layout);

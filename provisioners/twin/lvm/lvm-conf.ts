@@ -10,7 +10,9 @@ export interface LvmSetting {
   at: Place;
 }
 
-/** Returns the settings of a server in the order in which LVM reads them: lvmlocal.conf overrides lvm.conf. */
+/**
+ * Returns the settings of a server in the order in which LVM reads them: lvmlocal.conf overrides lvm.conf.
+ */
 export function lvmSettingsOf(configuration: Configuration): LvmSetting[] {
   const isLocal = (source: Source): number => Number(nameOf(source).startsWith('lvmlocal'));
   return sourcesOf(configuration, 'lvm')

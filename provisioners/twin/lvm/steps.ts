@@ -10,7 +10,10 @@ import type { VolumeGroup } from './volume-groups.ts';
 const volumeList = 'activation/volume_list';
 const systemIdSource = 'global/system_id_source';
 
-/** The lists that the twin copies from the user's files. They decide which volumes a server may activate, and how. */
+/**
+ * The lists that the twin copies from the user's files. They decide which volumes a server may activate, and
+ * how.
+ */
 const copiedLists = [volumeList, 'activation/read_only_volume_list'];
 
 const missingSettingHint = 'set it in lvm.conf on every server; if lvmlocal.conf sets it, add that file';
@@ -121,7 +124,8 @@ function ensureActivates(group: VolumeGroup, settings: readonly LvmSetting[]): v
 
 /** Returns the commands that create a volume group on `device`, with active volumes. */
 export function createGroupCommands({ name, access, volumes }: VolumeGroup, device: string): string[] {
-  // LVM-activate changes the system ID at a takeover, and refuses a group without one. Other agents cannot use a group with one.
+  // LVM-activate changes the system ID at a takeover, and refuses a group without one. Other agents cannot
+  // use a group with one.
   const systemId = access === 'system_id' ? '' : "--systemid '' ";
   // The volume_list does not name a group that is activated by a tag.
   const filter = access === 'tagging' ? `--config 'activation{volume_list=["${name}"]}' ` : '';

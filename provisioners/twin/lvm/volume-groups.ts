@@ -7,7 +7,10 @@ import type { Layout } from '../layout.ts';
 import { volumeAccessModes } from '../real-agents.ts';
 import { paramOf } from '../tuned-files.ts';
 
-/** How a volume group is kept from being active on two servers: not at all, by a tag, or by a server's system ID. */
+/**
+ * How a volume group is kept from being active on two servers: not at all, by a tag, or by a server's system
+ * ID.
+ */
 type Access = 'plain' | (typeof volumeAccessModes)[number];
 
 /** A volume group, as one resource of the cluster activates it. */
@@ -25,7 +28,10 @@ export interface VolumeGroup {
 /** The default of the agents LVM and LVM-activate. */
 const defaultTag = 'pacemaker';
 
-/** Returns a volume group for each resource that activates one. @throws NoTwinError if the twin cannot create it */
+/**
+ * Returns a volume group for each resource that activates one.
+ * @throws NoTwinError if the twin cannot create it
+ */
 export function volumeGroupsOf({ configuration, storage }: Layout, settings: Settings): VolumeGroup[] {
   return resourcesOf(configuration, 'volumes').flatMap((resource) => {
     const { id, at } = resource;

@@ -50,7 +50,10 @@ interface Adaptation {
   weight?: 'routine' | undefined;
 }
 
-/** Adapts a primitive so that it can run in the twin. Reports the changes, and each parameter that it lost, as a stand-in. */
+/**
+ * Adapts a primitive so that it can run in the twin. Reports the changes, and each parameter that it lost, as
+ * a stand-in.
+ */
 export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
   if (runsUnchanged(layout, resource) || resource.agent === watchdogAgent) return;
   const before = pairsOf(primitive);

@@ -26,7 +26,9 @@ import { nodeIdOf } from './corosync.ts';
 import { fences, powerSwitchParams } from './fence-devices.ts';
 import { removePairs, setPairs } from './pairs.ts';
 
-/** The constraint that makes the service start on the preferred server. It is deleted once the service runs. */
+/**
+ * The constraint that makes the service start on the preferred server. It is deleted once the service runs.
+ */
 export const initialLocationId = 'lab-first-place';
 
 interface Ids {
@@ -46,7 +48,10 @@ function drbdIds({ configuration }: Layout, name: string): Ids {
   };
 }
 
-/** Returns the ids of the resource that starts first in the first service. An operator bans this resource to move the service. */
+/**
+ * Returns the ids of the resource that starts first in the first service. An operator bans this resource to
+ * move the service.
+ */
 export function firstResourceOf(layout: Layout): Ids & { isPromoted: boolean } {
   const [replicated] = layout.storage.resources;
   if (replicated !== undefined) return { ...drbdIds(layout, replicated.name), isPromoted: true };
@@ -82,7 +87,8 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   });
   useOlderNames(cib, section('crm_config'));
   removeAlertsAndTemporaryState(layout, cib, section);
-  // Disable load-threshold: emulated machines always exceed it, and Pacemaker would then run fewer actions at once.
+  // Disable load-threshold: emulated machines always exceed it, and Pacemaker would then run fewer actions at
+  // once.
   setPairs(section('crm_config'), { 'load-threshold': '0%' }, 'cluster_property_set');
   const hasSbd = sbdOf(layout.configuration) !== undefined;
   // Pacemaker sets have-watchdog itself, but replacing the configuration would remove it.
@@ -160,7 +166,8 @@ function applyChangedSettings(section: Section, changed: ReadonlyMap<string, str
       else
         for (const key of Object.keys(each.attributes))
           set(each, key, `${operationName(id, attribute(each, 'name'), attribute(each, 'role'))}.${key}`);
-    // Add the settings that had no XML entry to overwrite, because their value was a default or came from a template.
+    // Add the settings that had no XML entry to overwrite, because their value was a default or came from a
+    // template.
     for (const [name, value] of pending)
       if (name === 'op_defaults.timeout' && id === 'op_defaults')
         setPairs(owner, { timeout: value }, 'meta_attributes');
@@ -169,7 +176,10 @@ function applyChangedSettings(section: Section, changed: ReadonlyMap<string, str
   }
 }
 
-/** Also sets each property that Pacemaker 3.0.2 renamed under its old name, because the twin's Pacemaker ignores the new names. */
+/**
+ * Also sets each property that Pacemaker 3.0.2 renamed under its old name, because the twin's Pacemaker
+ * ignores the new names.
+ */
 function useOlderNames({ properties }: Cib, config: Element): void {
   const pairs = setsOf(config, 'cluster_property_set').flatMap((set) => childrenOf(set, 'nvpair'));
   for (const { name } of properties) {
@@ -180,7 +190,10 @@ function useOlderNames({ properties }: Cib, config: Element): void {
   }
 }
 
-/** Removes alerts, and the temporary state that a crm_report may contain: standby, maintenance and DRBD's fencing constraints. */
+/**
+ * Removes alerts, and the temporary state that a crm_report may contain: standby, maintenance and DRBD's
+ * fencing constraints.
+ */
 function removeAlertsAndTemporaryState({ addCaveat, mainFile }: Layout, cib: Cib, section: Section): void {
   const constraints = section('constraints');
   const fenceConstraints = constraints.children.filter((each) =>
@@ -198,7 +211,10 @@ function removeAlertsAndTemporaryState({ addCaveat, mainFile }: Layout, cib: Cib
     addCaveat(optionOf(cib.properties, name)?.at ?? mainFile, `${name} is left out.`);
 }
 
-/** Bans DRBD from servers without a replica. Real clusters often need no such constraint, because DRBD is not installed there. */
+/**
+ * Bans DRBD from servers without a replica. Real clusters often need no such constraint, because DRBD is not
+ * installed there.
+ */
 function keepDrbdOnItsServers(layout: Layout, section: Section): void {
   for (const { member, node } of layout.servers.slice(layout.storage.dataServers.length))
     for (const { name, at } of layout.storage.resources) {
@@ -216,7 +232,10 @@ function keepDrbdOnItsServers(layout: Layout, section: Section): void {
     }
 }
 
-/** Adds the resource that promotes DRBD if the files lack it. With DRBD 9 a cluster may have none, because DRBD promotes itself. */
+/**
+ * Adds the resource that promotes DRBD if the files lack it. With DRBD 9 a cluster may have none, because
+ * DRBD promotes itself.
+ */
 function addDrbd(layout: Layout, section: Section): void {
   for (const resource of layout.storage.resources) {
     const { primitive, outermost: clone, isAdded } = drbdIds(layout, resource.name);

@@ -33,7 +33,8 @@ function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: L
   if (invalidLines[0] !== undefined) return { text: 'Corosync 3 rejects this line', at: invalidLines[0].at };
   if (!optionOf(options, 'quorum.provider') || servers.some(({ entry }) => !optionOf(entry, 'nodeid')))
     return { text: 'Corosync 3 needs a quorum provider, and a nodelist with ids', at };
-  // Corosync names a node after its entry in the nodelist, or else its host. That must be the name that Pacemaker uses (`member`).
+  // Corosync names a node after its entry in the nodelist, or else its host. That must be the name that
+  // Pacemaker uses (`member`).
   const renamed = servers.find(({ entry, host, member }) => (entryName(entry) ?? host) !== member);
   if (renamed) return { text: `your nodelist does not use the node name ${renamed.member}`, at };
   // A file that sets rrp_mode or bindnetaddr, but not `transport`, is probably for Corosync 2 with multicast.
@@ -49,9 +50,12 @@ export function nodeIdOf({ servers }: Layout, server: Server): number {
   return Number(valueOf(server.entry, 'nodeid') ?? servers.indexOf(server) + 1);
 }
 
-/** Returns the corosync.conf of a server: the user's, or else a new one with the user's addresses and timers. */
+/**
+ * Returns the corosync.conf of a server: the user's, or else a new one with the user's addresses and timers.
+ */
 export function corosyncConfOf(layout: Layout, { configuration }: Server, clusterSettings: Settings): string {
-  const settings = serverSettings(configuration, clusterSettings); // Where the servers' files disagree, uses this server's value.
+  // Where the servers' files disagree, uses this server's value.
+  const settings = serverSettings(configuration, clusterSettings);
   const [source] = sourcesOf(configuration, 'corosync');
   const obstacle = whyUnusable(layout);
   if (source === undefined) return generatedConf(layout, settings, { obstacle, hasOwnFile: false });
@@ -135,7 +139,10 @@ function reportUnusedOptions({ configuration, addCaveat }: Layout, generated: st
   addCaveat(unused[0].at, `The generated corosync.conf does not have your ${names.join(', ')}.`);
 }
 
-/** Adapts the quorum device: turns TLS off, because the twin has no certificates, and adds each timeout that the user has set with --set but not in the file. */
+/**
+ * Adapts the quorum device: turns TLS off, because the twin has no certificates, and adds each timeout that
+ * the user has set with --set but not in the file.
+ */
 function withQuorumDevice({ configuration, addCaveat }: Layout, text: string, settings: Settings): string {
   const device = quorumDeviceOf(configuration);
   if (device === undefined) return text;

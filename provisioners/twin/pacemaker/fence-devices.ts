@@ -30,7 +30,8 @@ function targetsOf({ servers, configuration }: Layout, device: Resource | undefi
         .flatMap((each) => serverNamed(servers, each.replace(/[:=].*/, '')) ?? []),
     )
     .find((found) => found.length > 0);
-  // If the user's host list omits or misspells a server so that no device can fence it, reproduce that mistake in the twin.
+  // If the user's host list omits or misspells a server so that no device can fence it, reproduce that
+  // mistake in the twin.
   const listed = valueOf(device?.params, 'pcmk_host_list', 'pcmk_host_map')
     ?.toLowerCase()
     .split(/[\s,;:=]+/);
@@ -55,7 +56,10 @@ export function kdumpSeconds({ type, params }: Resource): number | undefined {
   return type === 'fence_kdump' ? Number(valueOf(params, 'timeout') ?? 60) : undefined;
 }
 
-/** Returns /etc/lab-fence, which sets, for each fence device, how long the lab's power switch takes and whether it fails. */
+/**
+ * Returns /etc/lab-fence, which sets, for each fence device, how long the lab's power switch takes and
+ * whether it fails.
+ */
 export function behaviourFile({ configuration }: Layout, settings: Settings): string {
   const failing = String(settings['fence.failing'] ?? 'none');
   const [actSeconds = 0, answerSeconds = 0] = powerSwitchDelays(settings).map(({ seconds }) => seconds);
@@ -68,7 +72,10 @@ export function behaviourFile({ configuration }: Layout, settings: Settings): st
   ].join('');
 }
 
-/** A fencing level: the devices that Pacemaker uses together to fence a server. The next level is tried only if this level fails. */
+/**
+ * A fencing level: the devices that Pacemaker uses together to fence a server. The next level is tried only
+ * if this level fails.
+ */
 interface Level {
   devices: readonly Resource[];
   delays: FenceDelay[];
@@ -144,7 +151,8 @@ export function fenceDelays(layout: Layout, victim: string, settings: Settings):
   const levels = levelsOf(layout, victim, settings);
   const tried = levels.slice(0, levels.findIndex(({ works }) => works) + 1 || undefined);
   const priority = 'property.priority-fencing-delay';
-  // Pacemaker applies this delay only if a resource has a priority, and the remaining servers are no majority.
+  // Pacemaker applies this delay only if a resource has a priority, and the remaining servers are no
+  // majority.
   const hasPriority = Object.entries(settings).some(
     ([name, value]) => name.endsWith('.priority') && Number(value) !== 0,
   );
@@ -155,7 +163,10 @@ export function fenceDelays(layout: Layout, victim: string, settings: Settings):
   ].sort((a, b) => b.seconds - a.seconds);
 }
 
-/** Returns the fencing levels that can fence `victim`. Without a device or SBD, `*` stands for the lab's power switch. */
+/**
+ * Returns the fencing levels that can fence `victim`. Without a device or SBD, `*` stands for the lab's power
+ * switch.
+ */
 export function fenceLevels(layout: Layout, victim: string, settings: Settings): FenceLevel[] {
   const hasSbd = sbdOf(layout.configuration) !== undefined;
   return levelsOf(layout, victim, settings)

@@ -15,8 +15,8 @@ import { corosyncConfOf } from './corosync.ts';
 import { pairsOf } from './pairs.ts';
 
 /**
- * Returns a message for each changed option of Pacemaker or Corosync that the twin would remove or overwrite. It looks at the
- * finished files, so it also covers whatever a stand-in changes.
+ * Returns a message for each changed option of Pacemaker or Corosync that the twin would remove or overwrite.
+ * It looks at the finished files, so it also covers whatever a stand-in changes.
  */
 export function ignoredSettingProblems(
   layout: Layout,

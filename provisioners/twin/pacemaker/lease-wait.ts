@@ -23,7 +23,10 @@ const stopOf = ({ id }: Resource): Ending[] => [
 /** On stop, the exportfs agent sleeps for the lease time plus this margin (ocf_heartbeat_exportfs). */
 const beyondLeaseSeconds = 2;
 
-/** Returns the name of the setting with the resource's stop timeout, if the wait for the lease reaches that timeout. */
+/**
+ * Returns the name of the setting with the resource's stop timeout, if the wait for the lease reaches that
+ * timeout.
+ */
 function exceededTimeout({ id }: Resource, settings: Settings): string | undefined {
   const own = `${operationName(id, 'stop')}.timeout`;
   const name = own in settings ? own : 'op_defaults.timeout';
@@ -32,8 +35,9 @@ function exceededTimeout({ id }: Resource, settings: Settings): string | undefin
 }
 
 /**
- * Returns the phases of an export with wait_for_leasetime_on_stop: first the wait for the NFSv4 lease, and then the unmount, or
- * fencing if the stop times out. If several exports would time out, the one listed last is blamed, because a group stops it first.
+ * Returns the phases of an export with wait_for_leasetime_on_stop: first the wait for the NFSv4 lease, and
+ * then the unmount, or fencing if the stop times out. If several exports would time out, the one listed last
+ * is blamed, because a group stops it first.
  */
 export function leasePhases(layout: Layout, { from, to }: Takeover, settings: Settings): PhaseMarker[] {
   const all = waitingExports(layout, settings);

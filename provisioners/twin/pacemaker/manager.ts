@@ -32,7 +32,10 @@ import { sbdDisks } from '../shared-disks.ts';
 const cibFile = '/root/lab-cib.xml';
 const startTimeoutSeconds = 180;
 
-/** Commands that upgrade the CIB. It was read with Pacemaker 2.1, and has elements that 3.0 accepts only after an upgrade. */
+/**
+ * Commands that upgrade the CIB. It was read with Pacemaker 2.1, and has elements that 3.0 accepts only after
+ * an upgrade.
+ */
 const upgrade = [
   `{ echo '<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">'; cat ${cibFile}; echo '<status/></cib>'; } >${cibFile}.old`,
   `CIB_file=${cibFile}.old cibadmin --upgrade --force`,
@@ -179,7 +182,8 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
 /**
  * Ends the wait for the service early after either of two failures from which Pacemaker does not recover:
  * - A resource that the service address needs returns "not configured" (6), which bans it from every server.
- * - A start has failed, and the cluster is idle with all servers online. Until then, fencing could still clear the failure.
+ * - A start has failed, and the cluster is idle with all servers online. Until then, fencing could still
+ *   clear the failure.
  * @param mayRetry whether a failure-timeout may clear a failure before the wait ends
  */
 export function givenUp({ configuration, address }: Layout, mayRetry: boolean): Hopeless {

@@ -41,7 +41,10 @@ export function stickinessOf(layout: Layout, settings: Settings): number {
   return sum(layout.group.map(({ id }) => scoreOf(metaSetting(layout, settings, id, 'resource-stickiness'))));
 }
 
-/** Returns a meta attribute of a resource, which may come from its group, its clone or the defaults; '0' if it is not set. */
+/**
+ * Returns a meta attribute of a resource, which may come from its group, its clone or the defaults; '0' if it
+ * is not set.
+ */
 export function metaSetting({ configuration }: Layout, settings: Settings, id: string, name: string): string {
   const parents = configuration.cib?.resources.find((each) => each.id === id)?.parents ?? [];
   const owners = [id, ...parents.map((each) => each.id), 'rsc_defaults'];

@@ -71,7 +71,8 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
         `sbd -d ${path} -1 ${watchdog} -4 ${numberSetting(settings, 'sbd.msgwait')} create`,
       ]),
     ),
-    // Allocate the slots in advance: servers that start together would compete for a slot for longer than the watchdog timeout.
+    // Allocate the slots in advance: servers that start together would compete for a slot for longer than the
+    // watchdog timeout.
     ...paths.flatMap((path) =>
       nodes.map((node) => run([node], `Take a slot of ${path}`, [`sbd -d ${path} allocate "$(uname -n)"`])),
     ),
@@ -82,7 +83,10 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
   ];
 }
 
-/** Returns a message if diskless SBD would never finish starting, because the quorum device may be slower than the watchdog. */
+/**
+ * Returns a message if diskless SBD would never finish starting, because the quorum device may be slower than
+ * the watchdog.
+ */
 export function sbdSettingProblems({ configuration }: Layout, settings: Settings): string[] {
   if (sbdOf(configuration)?.disks.length !== 0 || !('qdevice.sync_timeout' in settings)) return [];
   const syncMs = numberSetting(settings, 'qdevice.sync_timeout');

@@ -19,7 +19,10 @@ export function databasePort(resource: Resource): number {
   );
 }
 
-/** Returns the data folder of a database: the user's if it is on one of the service's file systems, or else a new one there. */
+/**
+ * Returns the data folder of a database: the user's if it is on one of the service's file systems, or else a
+ * new one there.
+ */
 export function dataFolderOf({ configuration, storage, addCaveat }: Layout, resource: Resource): string {
   const mounts = storage.mounts.filter((mount) =>
     movingWith(configuration, resource).includes(mount.resource),

@@ -7,7 +7,8 @@ import { iscsiImplementations } from '../real-agents.ts';
 export function implementationOf(configuration: Configuration, resource: Resource): string {
   const given = valueOf(resource.params, 'implementation');
   if (given !== undefined) return iscsiImplementations.includes(given) ? given : 'lio-t';
-  // Without the parameter, the agent takes the one that is installed. The other resources show which one that is.
+  // Without the parameter, the agent takes the one that is installed. The other resources show which one that
+  // is.
   const usesTgt = resourcesOf(configuration, 'target', 'lun').some(
     ({ type, params }) => type.startsWith('tgt') || valueOf(params, 'implementation') === 'tgt',
   );

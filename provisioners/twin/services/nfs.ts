@@ -50,7 +50,8 @@ export function prepareNfs(
       .flatMap((name) => optionOf(configuration.nfsConf, name) ?? [])
       .map(({ value }) => shellQuote(value)),
   ].map((folder) => `mkdir -p ${folder}`);
-  // If the lease time or grace time differs between the user's servers, leave it out here, so that each keeps its own value.
+  // If the lease time or grace time differs between the user's servers, leave it out here, so that each keeps
+  // its own value.
   const times = ['lease', 'grace']
     .filter((name) => !differsBetweenFiles(settings, `nfs.${name}Time`))
     .map((name) => `${name}-time=${numberSetting(settings, `nfs.${name}Time`)}\n`);
@@ -78,9 +79,11 @@ export function prepareNfs(
       }),
       run(nodes, 'Prepare NFS', [
         ...mkdirCommands,
-        // Debian 13 has fsidd, which keeps a file in /var/lib/nfs open, so that the replicated disk could not be unmounted.
+        // Debian 13 has fsidd, which keeps a file in /var/lib/nfs open, so that the replicated disk could not
+        // be unmounted.
         ...(system.release === 12 ? [] : ['systemctl disable fsidd.service']),
-        // If /var/lib/nfs is a symbolic link on the user's servers, make it one in the twin too. `initialData` fills its target.
+        // If /var/lib/nfs is a symbolic link on the user's servers, make it one in the twin too.
+        // `initialData` fills its target.
         ...linkTargets.map((folder) => `mv /var/lib/nfs /var/lib/nfs.orig; ln -s ${folder} /var/lib/nfs`),
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
       ]),
@@ -93,7 +96,10 @@ export function prepareNfs(
   };
 }
 
-/** The agent exportfs passes its clientspec on as one name. With a list it exports nothing, but reports success. */
+/**
+ * The agent exportfs passes its clientspec on as one name. With a list it exports nothing, but reports
+ * success.
+ */
 function ensureOneClientEach(configuration: Configuration): void {
   for (const { id, params, at } of resourcesOf(configuration, 'export'))
     if (/\S\s+\S/.test(valueOf(params, 'clientspec') ?? ''))
@@ -164,7 +170,8 @@ export function nfsClientSetup(layout: Layout, defaultClients: readonly Client[]
         clients.map(({ name }) => name),
         'Mount the export, and wait until it grants locks',
         [
-          // If nfsd starts later than the exportfs resource, it clears the export. The next monitor restores it, so retry.
+          // If nfsd starts later than the exportfs resource, it clears the export. The next monitor restores
+          // it, so retry.
           `tries=0; until ${attach(settings)}; do tries=$((tries + 1)); [ $tries -lt 20 ]; sleep 5; done`,
           `flock ${directory}/.lock-$(hostname) true`,
         ],
@@ -218,7 +225,8 @@ function withExportAccess(
     for (const { address, prefix } of ranges) {
       const source = takeAddress(address, prefix, taken);
       if (source === undefined) continue;
-      // An allowed address in the client's subnet replaces its address. Any other becomes an extra address to send from.
+      // An allowed address in the client's subnet replaces its address. Any other becomes an extra address to
+      // send from.
       return commonPrefix([source, client.address]) >= networks.all[0].prefix
         ? { ...client, address: source }
         : { ...client, source };

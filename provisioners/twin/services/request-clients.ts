@@ -30,7 +30,10 @@ function workloadTiming(settings: Settings): { directory: string; intervalMs: nu
   };
 }
 
-/** Commands that recover a copy of a database, as a takeover would, and write all records into a file. They open no port. */
+/**
+ * Commands that recover a copy of a database, as a takeover would, and write all records into a file. They
+ * open no port.
+ */
 const dump = {
   mariadb: (folder: string, file: string) =>
     `echo "SELECT record FROM lab.records INTO OUTFILE '${file}';" | mariadbd --bootstrap --user=mysql --datadir=${folder} --secure-file-priv= --innodb-use-native-aio=0`,
@@ -104,8 +107,8 @@ const firstPort = 7070;
 const program = '/usr/local/lib/lab/record-server.pl';
 
 /**
- * Clients upload their writes (records) to lab's test server, which stores them below `mountPoint`. The test server either
- * replaces an unknown service or runs behind the user's web server.
+ * Clients upload their writes (records) to lab's test server, which stores them below `mountPoint`. The test
+ * server either replaces an unknown service or runs behind the user's web server.
  */
 export function recordClientSetup(layout: Layout, clients: Client[], mountPoint: string): ClientSetup {
   const { serviceType, networks, address, addCaveat } = layout;
@@ -137,7 +140,9 @@ export function recordClientSetup(layout: Layout, clients: Client[], mountPoint:
   };
 }
 
-/** Replaces a service that keeps no data with lab's own server. The clients only connect, and write nothing. */
+/**
+ * Replaces a service that keeps no data with lab's own server. The clients only connect, and write nothing.
+ */
 export function standInClientSetup(layout: Layout, clients: Client[]): ClientSetup {
   const { resource } = layout.serviceType;
   layout.addCaveat(
@@ -150,7 +155,9 @@ export function standInClientSetup(layout: Layout, clients: Client[]): ClientSet
   };
 }
 
-/** Installs lab's record server. If it replaces a resource, the cluster starts it; otherwise it always runs. */
+/**
+ * Installs lab's record server. If it replaces a resource, the cluster starts it; otherwise it always runs.
+ */
 function serverSteps({ nodes, serviceType }: Layout, port: number, folder: string): PlanStep[] {
   const { protocol, resource, number } = serviceType;
   const isManaged = protocol === 'records' && resource !== undefined;

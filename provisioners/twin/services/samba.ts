@@ -76,7 +76,10 @@ export function sambaClientSetup(
   };
 }
 
-/** Describes how SMB clients reconnect: at their next TCP retransmission or SMB echo (fs/smb/client/connect.c). */
+/**
+ * Describes how SMB clients reconnect: at their next TCP retransmission or SMB echo
+ * (fs/smb/client/connect.c).
+ */
 function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | 'timing'> {
   const governedBy = `smb.echoInterval=${echoSeconds}`;
   return {

@@ -6,10 +6,16 @@ import { becomesDummy } from '../own-scripts.ts';
 
 type Protocol = NonNullable<TwinOptions['clients']>;
 
-/** The protocol with which clients test a service. `records` means that lab's own small server stands in for the service. */
+/**
+ * The protocol with which clients test a service. `records` means that lab's own small server stands in for
+ * the service.
+ */
 export interface ServiceType {
   protocol: Protocol;
-  /** The resource that serves the clients. For `records`, this is the resource that lab's record server replaces, if any. */
+  /**
+   * The resource that serves the clients. For `records`, this is the resource that lab's record server
+   * replaces, if any.
+   */
   resource: Resource | undefined;
   /** The index of the service. */
   number: number;

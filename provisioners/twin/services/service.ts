@@ -13,7 +13,10 @@ export const recordsFolder = 'lab';
 /** What the servers need before a kind of service can start. */
 export interface Preparation {
   steps: PlanStep[];
-  /** Commands that create the service's initial data. They run on the first server while its file systems are mounted. */
+  /**
+   * Commands that create the service's initial data. They run on the first server while its file systems are
+   * mounted.
+   */
   initialData: string[];
 }
 
@@ -59,7 +62,10 @@ export function clientsCanUse(probe: (client: string) => string): HealthCheck {
     thorough ? await onEachClient(lab, ['can use the service', 'cannot use the service'], probe, signal) : [];
 }
 
-/** Returns a script that prints the output of a command for each writer as a line of base64. It fails if any command fails. */
+/**
+ * Returns a script that prints the output of a command for each writer as a line of base64. It fails if any
+ * command fails.
+ */
 export function printEach(writers: readonly WriterData[], command: (writer: WriterData) => string): string {
   const lines = writers.map(
     (writer) => `found=$(set -e; ${command(writer)}); echo "$found" | base64 -w0; echo`,

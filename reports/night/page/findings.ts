@@ -93,7 +93,10 @@ function runLink(run: RunView): Html {
     : h`<a href="${run.page}" title="${run.attempt.run}">${runName(run)}</a>`;
 }
 
-/** The phases before and tonight as two bars with the same scale, and as a table that marks the largest change. */
+/**
+ * The phases before and tonight as two bars with the same scale, and as a table that marks the largest
+ * change.
+ */
 function phaseComparison(cell: CellView): Html {
   const tonight = cell.measured.flatMap(({ summary }) => summary ?? []);
   const changes = phaseChanges(phaseMedians(cell.history), phaseMedians(tonight));
@@ -143,7 +146,10 @@ function sumOf(changes: readonly PhaseChange[], side: Side): number {
   return sum(changes.map((change) => change[side] ?? 0));
 }
 
-/** Dots that would be closer than this, in units of `chartWidth`, are stacked vertically in up to `lanes` rows. */
+/**
+ * Dots that would be closer than this, in units of `chartWidth`, are stacked vertically in up to `lanes`
+ * rows.
+ */
 const minDotDistance = 16;
 const lanes = 5;
 

@@ -4,7 +4,10 @@ import { sum } from '../../../lab/results/figures.ts';
 import { listed, percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
 import { isStallUnfinished } from '../verdict.ts';
 
-/** Compares the stall with its budget, and each group of phases with the terms of the budget that cover those phases. */
+/**
+ * Compares the stall with its budget, and each group of phases with the terms of the budget that cover those
+ * phases.
+ */
 export function budgetSentences(window: Window): string[] {
   const { stallSeconds, budget } = window;
   if (stallSeconds === null) return [];
@@ -24,7 +27,10 @@ interface Group {
   terms: Window['budget']['terms'];
 }
 
-/** Groups the phases that share a term of the budget. The budget cannot separate such phases, so each group is compared as a whole. */
+/**
+ * Groups the phases that share a term of the budget. The budget cannot separate such phases, so each group is
+ * compared as a whole.
+ */
 function groupsOf(window: Window): Group[] {
   let groups: Group[] = [];
   for (const term of window.budget.terms) {

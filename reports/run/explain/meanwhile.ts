@@ -68,7 +68,9 @@ function earlierOrLater(ms: number): string {
   return `${shortSeconds(Math.abs(ms) / 1000)} ${ms < 0 ? 'earlier' : 'later'}`;
 }
 
-/** Reports the writes that failed instead of blocking, because an application reacts differently to an error. */
+/**
+ * Reports the writes that failed instead of blocking, because an application reacts differently to an error.
+ */
 export function errorSentences(window: Window, clients: readonly ClientResult[]): string[] {
   const failures = clients.flatMap(({ name, samples }) =>
     samples.error.flatMap((error, n) => {
@@ -87,7 +89,9 @@ export function errorSentences(window: Window, clients: readonly ClientResult[])
 /** A smaller share of lost CPU time is normal on a shared host, and is not reported. */
 const notableShare = 0.05;
 
-/** Reports the processes that got no CPU time during a stall, because the cluster did not cause that delay. */
+/**
+ * Reports the processes that got no CPU time during a stall, because the cluster did not cause that delay.
+ */
 export function hostSentences(window: Window, { load }: RunRecord): string[] {
   const stall = window.stalls.find((each) => each.client === window.worst);
   if (load === null || stall === undefined) return [];

@@ -55,13 +55,17 @@ export function lockPartsOf({ client, phases, seconds }: LockWait): ExplainedPar
   );
 }
 
-/** Says how long the client paused before its final retry. During that pause, it could not notice that the service was back. */
+/**
+ * Says how long the client paused before its final retry. During that pause, it could not notice that the
+ * service was back.
+ */
 function attemptNote(window: Window, events: RunRecord['events']): string {
   const retries = retriesIn(window, events);
   const last = retries.at(-1) ?? 0;
   const before = retries.findLast((seconds) => last - seconds > sameAttemptSeconds);
   if (before === undefined) return '';
-  // An attempt that fails at ARP sends no TCP segment. Ignore the ARP requests that belong to the two known attempts.
+  // An attempt that fails at ARP sends no TCP segment. Ignore the ARP requests that belong to the two known
+  // attempts.
   const stallMs = window.stalls.find(({ client }) => client === window.worst)?.startMs ?? 0;
   const pause = { startMs: stallMs + 1000 * (before + 10), endMs: stallMs + 1000 * (last - 3) };
   const hasAsked = eventsDuring(events, pause).some(
@@ -90,7 +94,10 @@ function noteOf({ name, governedBy, setting }: PhasePart): string {
   return `${governedBy}, ${setting === 'token' ? 'then consensus' : 'counted from the last heartbeat'}`;
 }
 
-/** True if the service was not expected to move. The whole stall is then a single phase: `write`, or `reconnect` in older records. */
+/**
+ * True if the service was not expected to move. The whole stall is then a single phase: `write`, or
+ * `reconnect` in older records.
+ */
 export function expectsNoTakeover({ phases }: Pick<Window, 'phases'>): boolean {
   return phases.length === 1 && ['write', 'reconnect'].includes(phases[0]?.name ?? '');
 }

@@ -3,11 +3,17 @@ import { shortSeconds } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/text/counted.ts';
 import { ordinaryWriteSeconds } from './parts.ts';
 
-/** How a stall compares with its prediction. The floor is the shortest stall that the timers allow; the band is the expected range. */
+/**
+ * How a stall compares with its prediction. The floor is the shortest stall that the timers allow; the band
+ * is the expected range.
+ */
 export type Standing =
   'not predicted' | 'below the floor' | 'below the band' | 'within the band' | 'above the band' | 'open';
 
-/** Compares a stall with its prediction. A stall that has not ended is `open`, unless it is already above the band. */
+/**
+ * Compares a stall with its prediction. A stall that has not ended is `open`, unless it is already above the
+ * band.
+ */
 export function standingOf({ prediction, stallSeconds, stalls, worst: worstClient }: Window): Standing {
   if (prediction === null || stallSeconds === null || stallSeconds < ordinaryWriteSeconds)
     return 'not predicted';

@@ -71,7 +71,10 @@ function indented(sentences: readonly string[], width: number): string[] {
   return sentences.flatMap((sentence) => hanging('  ', sentence, width));
 }
 
-/** If a stall began this late in its window or later, its timeline starts with "writes stop" instead of the window's title. */
+/**
+ * If a stall began this late in its window or later, its timeline starts with "writes stop" instead of the
+ * window's title.
+ */
 const immediateSeconds = 1;
 
 /**
@@ -148,7 +151,10 @@ function caveats({ risk, ...change }: Change): string {
   return `${capitalised(risk)}. ${testedOnSentence(change)}`;
 }
 
-/** Returns e.g. `saves about 7 s, with keepalive=1.` The caller prints the change's first setting; this adds the others. */
+/**
+ * Returns e.g. `saves about 7 s, with keepalive=1.` The caller prints the change's first setting; this adds
+ * the others.
+ */
 function savingText({ change }: Change, seconds: number): string {
   const others = change.split(' ').slice(1);
   return `saves about ${aboutSeconds(seconds)}${others.length === 0 ? '' : `, with ${listed(others)}`}.`;

@@ -30,7 +30,8 @@ function holderSentences({ tenures: periods, durationMs, checks }: RunRecord): s
   const hasGaps = checks.some(({ name, verdict }) => name === 'never-two-active' && verdict === 'unknown');
   const watched = holdingKinds.filter((of) => periods.some((period) => period.of === of));
   if (watched.length === 0) return [];
-  // ARP announcements add nothing to the row for the address, so they are shown only if two servers announce it at once.
+  // ARP announcements add nothing to the row for the address, so they are shown only if two servers announce
+  // it at once.
   const shown = watched.filter((of) => of !== 'announcement' || overlaps.some((each) => each.of === of));
   const holdings = shown.map((of) => {
     const held = periods.filter((period) => period.of === of);

@@ -151,8 +151,8 @@ export function errorStretchesOf({ samples }: Pick<ClientResult, 'samples'>): Er
 }
 
 /**
- * Settings, host, clocks, versions and files of a run. The <details> are rendered open, for print and for pages without JavaScript;
- * the script closes them on a screen.
+ * Settings, host, clocks, versions and files of a run. The <details> are rendered open, for print and for
+ * pages without JavaScript; the script closes them on a screen.
  */
 export function environmentSection(record: RunRecord): Html {
   const { provider, accelerator, host } = record;

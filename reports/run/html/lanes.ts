@@ -88,7 +88,9 @@ export function failingLane(client: ClientResult, endMs: number): Content {
 /** Short labels for the things that only one server should hold at a time. */
 const labels = { address: 'address', announcement: 'ARP', service: 'answers', replica: 'Primary' } as const;
 
-/** Renders rows such as "nfs01 Primary". ARP rows appear only if two servers announced the address at once. */
+/**
+ * Renders rows such as "nfs01 Primary". ARP rows appear only if two servers announced the address at once.
+ */
 function holderLanes(periods: readonly HoldingPeriod[], endMs: number): Content {
   return holdingKinds.map((of) => {
     const own = periods.filter((period) => period.of === of);
@@ -124,14 +126,20 @@ export function timeAxisLane(endMs: number): Html {
   return lane('', marks, 'axis');
 }
 
-/** Returns when the last operation or window ended. The run itself lasts longer, to read back writes and check locks. */
+/**
+ * Returns when the last operation or window ended. The run itself lasts longer, to read back writes and check
+ * locks.
+ */
 export function writesEndMs({ clients, windows }: RunRecord): number {
   let endMs = 0;
   for (const client of clients) for (const ms of client.samples.endMs) endMs = Math.max(endMs, ms);
   return windows.reduce((latest, window) => Math.max(latest, window.endMs), endMs);
 }
 
-/** Renders when each server held the address, answered clients and was DRBD primary. Records store these periods as `tenures`. */
+/**
+ * Renders when each server held the address, answered clients and was DRBD primary. Records store these
+ * periods as `tenures`.
+ */
 export function holderSection(record: RunRecord): Html {
   const endMs = Math.max(record.durationMs, writesEndMs(record));
   const sentences = delaySentences(record);

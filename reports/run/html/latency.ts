@@ -11,7 +11,10 @@ import { chartHeight, chartWidth } from '../../shared/page.ts';
 /** The most operations that are drawn for a client. If there are more, only the extremes are kept. */
 const maxPoints = 2400;
 
-/** Renders a panel for each client with its write latency on a log axis, and the faults and server states on the same time axis. */
+/**
+ * Renders a panel for each client with its write latency on a log axis, and the faults and server states on
+ * the same time axis.
+ */
 export function latencySection(record: RunRecord): Html {
   const endMs = writesEndMs(record);
   const drawn = record.clients.map((client): Series => {

@@ -18,8 +18,9 @@ export function pointsOf(samples: Samples): Point[] {
 }
 
 /**
- * Reduces the points without changing the look of the chart. If there are more than `maxPoints`, divides the run into intervals.
- * Each keeps its fastest and its slowest operation, and the slowest operation with each kind of error.
+ * Reduces the points without changing the look of the chart. If there are more than `maxPoints`, divides the
+ * run into intervals. Each keeps its fastest and its slowest operation, and the slowest operation with each
+ * kind of error.
  */
 export function thinned(points: readonly Point[], maxPoints: number): Point[] {
   if (points.length <= maxPoints) return [...points];

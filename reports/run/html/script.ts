@@ -1,6 +1,7 @@
 /**
- * The script of the page. It filters the events, shows the chart's values at the pointer, and collapses all <details> except while
- * printing. The page is complete without it. To rule out injection, it embeds no text of a record, and writes only to `textContent`.
+ * The script of the page. It filters the events, shows the chart's values at the pointer, and collapses all
+ * <details> except while printing. The page is complete without it. To rule out injection, it embeds no text
+ * of a record, and writes only to `textContent`.
  */
 export const script = `
 (() => {

@@ -13,7 +13,10 @@ import { inspectionViewsOf } from '../differences.ts';
 import { storiesOf } from '../story.ts';
 import { table, nonBreaking } from '../../shared/page.ts';
 
-/** Renders the stall of each window as a bar divided into phases, with the event that ended each phase and the setting behind it. */
+/**
+ * Renders the stall of each window as a bar divided into phases, with the event that ended each phase and the
+ * setting behind it.
+ */
 export function stallSections(record: RunRecord): Html {
   const { windows } = record;
   if (windows.length === 0) return h``;

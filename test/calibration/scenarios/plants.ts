@@ -1,4 +1,5 @@
-// Faults with known answers. They act below the service, through an operator's commands, so no check knows of them.
+// Faults with known answers. They act below the service, through an operator's commands, so no check knows of
+// them.
 import {
   faultsProven,
   neverTwoActive,
@@ -48,7 +49,10 @@ export async function plantsOn(stage: Stage) {
       ]
     : [role('Stopped'), role('Started')];
 
-  /** From now on, the disks of these servers keep new data only in memory. Returns after so many writes of each client. */
+  /**
+   * From now on, the disks of these servers keep new data only in memory. Returns after so many writes of
+   * each client.
+   */
   const forgetWrites = async (nodes: string[], writes: number) => {
     await on(
       nodes,
@@ -59,7 +63,8 @@ export async function plantsOn(stage: Stage) {
       'fi',
       `dmsetup load ${disk} --table "0 $(cut -d' ' -f2 /run/disk.table) snapshot /dev/mapper/origin /dev/loop50 N 8"`,
     );
-    // Both clients write at about the same moments, and this wait ends up to 100 ms after one. Begin halfway to the next.
+    // Both clients write at about the same moments, and this wait ends up to 100 ms after one. Begin halfway
+    // to the next.
     await stage.clientsWrite();
     await stage.observe(intervalMs / 2 - 50);
     await Promise.all([
@@ -68,7 +73,10 @@ export async function plantsOn(stage: Stage) {
     ]);
   };
 
-  /** Restarts the service. The clients are cut off at once, so that it acknowledges nothing more before it stops. */
+  /**
+   * Restarts the service. The clients are cut off at once, so that it acknowledges nothing more before it
+   * stops.
+   */
   const restart = async (whileStopped: () => Promise<unknown> = () => Promise.resolve()) => {
     const cuts = stage.clients.map((peer) => partition({ networks: [networks.service], peer }));
     await Promise.all(cuts.map((cut) => stage.inject(cut, server)));

@@ -11,7 +11,10 @@ import { problemsAmong, verdictsAmong } from './findings-in-short.ts';
 import { expectOneSeverity } from './severity.ts';
 import { storedTools } from './stored-tools.ts';
 
-/** Returns functions that audit files as `lab audit` does, with the answers of the tools that are stored under this name. */
+/**
+ * Returns functions that audit files as `lab audit` does, with the answers of the tools that are stored under
+ * this name.
+ */
 export function auditWithStoredAnswers(suite: Mocha.Suite, name: string) {
   const tools = storedTools(suite, name);
 

@@ -7,7 +7,9 @@ export interface CheckCase {
   record: RunRecord;
 }
 
-/** What proves a check: records it must pass, condemn, and refuse to judge. None of the three may be empty. */
+/**
+ * What proves a check: records it must pass, condemn, and refuse to judge. None of the three may be empty.
+ */
 export interface CheckCases {
   passes: readonly CheckCase[];
   condemns: readonly CheckCase[];

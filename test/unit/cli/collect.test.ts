@@ -29,7 +29,10 @@ const server = {
   'var/lib/pacemaker/cib/cib.xml': '<nvpair id="a" name="passwd" value="do-not-keep"/>\n',
 };
 
-/** Runs lab collect with an ssh that runs this shell script instead. By default, it runs the command in an imitated server. */
+/**
+ * Runs lab collect with an ssh that runs this shell script instead. By default, it runs the command in an
+ * imitated server.
+ */
 async function collectIn(
   folder: string,
   words: string[],

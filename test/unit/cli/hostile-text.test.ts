@@ -8,7 +8,9 @@ import { keepWhole, nightOf } from '../../fixtures/night-folders.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 import { collector, inFolder, runLab } from './run-lab.ts';
 
-/** Recolours, clears and retitles a terminal, also with the one-byte CSI, and turns the direction of writing. */
+/**
+ * Recolours, clears and retitles a terminal, also with the one-byte CSI, and turns the direction of writing.
+ */
 const hostile = 'a\u001b[31mb\u001b[2Jc\u001b]0;title\u0007d\u009b2Je\u202ef';
 const own = /\u001b\[(?:\d+(?:;\d+)*m|\d+A|0J)/g;
 

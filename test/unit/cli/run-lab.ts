@@ -23,9 +23,9 @@ export async function inFolder<T>(work: (folder: string) => T | Promise<T>): Pro
 }
 
 /**
- * Runs a command line in this process, as if typed in `cwd`. The program is imported here, as bin/lab.js does it: mocha loads
- * test files through require, and a program that came that way would not share its error classes with the commands that it
- * imports later.
+ * Runs a command line in this process, as if typed in `cwd`. The program is imported here, as bin/lab.js does
+ * it: mocha loads test files through require, and a program that came that way would not share its error
+ * classes with the commands that it imports later.
  */
 export async function runLab(
   cwd: string,

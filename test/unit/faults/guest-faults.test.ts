@@ -233,7 +233,9 @@ describe('what does not run on a node', () => {
 });
 
 describe('a fault in a node that nobody has healed', () => {
-  /** The commands that look at the node run in a real shell, on a host whose boot is another one or the same. */
+  /**
+   * The commands that look at the node run in a real shell, on a host whose boot is another one or the same.
+   */
   async function injected(fault: Fault, { rebooted = false, isOff = false } = {}) {
     const boot = rebooted ? 'an earlier boot' : readFileSync('/proc/sys/kernel/random/boot_id', 'utf8');
     let isInjected = false;

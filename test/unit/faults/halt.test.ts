@@ -42,7 +42,10 @@ describe('the fault halt', () => {
   });
 
   describe('of a node that sends again within 3 s', () => {
-    /** The node's last frame is from the time of the halt until lab has looked this often; then it keeps sending. */
+    /**
+     * The node's last frame is from the time of the halt until lab has looked this often; then it keeps
+     * sending.
+     */
     async function provenAfter(silentLooks: number, fencedAfterMs: number | undefined) {
       const fake = fakeLab();
       const fault = haltProvenWithin(fencedAfterMs === 0 ? 30_000 : 200);

@@ -23,7 +23,9 @@ async function looked(times: number, count: () => number): Promise<void> {
 const never = new AbortController().signal;
 const cable = linkCut('eth1');
 
-/** A lab whose node has this carrier and was last heard at these times, one after another; the last one stays. */
+/**
+ * A lab whose node has this carrier and was last heard at these times, one after another; the last one stays.
+ */
 function rig({
   carrier = '0',
   lastFramesMs = [],

@@ -8,7 +8,10 @@ import { fakeLab } from '../../fakes/lab.ts';
 import { planOf } from '../stack/plans/plan-of.ts';
 import { explainsTakeovers } from './explains-takeovers.ts';
 
-/** The values of a setting that has a few words for them, as its own rule tells them; none of one with numbers or texts. */
+/**
+ * The values of a setting that has a few words for them, as its own rule tells them; none of one with numbers
+ * or texts.
+ */
 export function wordsOf({ schema }: Pick<Setting, 'schema'>): string[] {
   const refused = schema.safeParse('\0');
   const rule = refused.success ? '' : (refused.error.issues[0]?.message ?? '');
@@ -16,8 +19,8 @@ export function wordsOf({ schema }: Pick<Setting, 'schema'>): string[] {
 }
 
 /**
- * The word alone, or where another setting contradicts it, with a word of that one: overrides that are accepted, and what of
- * them is not the word.
+ * The word alone, or where another setting contradicts it, with a word of that one: overrides that are
+ * accepted, and what of them is not the word.
  */
 function accepted(
   stack: Stack,
@@ -40,8 +43,9 @@ function accepted(
 }
 
 /**
- * What is wrong with a value of a setting in an edition: undefined where it changes the plan, or is the default and does not.
- * A period edition may leave a setting out where the setting's description says what it does instead.
+ * What is wrong with a value of a setting in an edition: undefined where it changes the plan, or is the
+ * default and does not. A period edition may leave a setting out where the setting's description says what it
+ * does instead.
  */
 export function effectless(
   stack: Stack,

@@ -27,7 +27,9 @@ function predictsWithinItsBudget(stack: Stack, takeover: Takeover, values: Setti
   if (takeover.cause === 'planned') expect(timers).to.be.empty;
 }
 
-/** Each term is meant for phases that this takeover has, and each phase that settings can govern has a term. */
+/**
+ * Each term is meant for phases that this takeover has, and each phase that settings can govern has a term.
+ */
 function meansItsBudgetForItsPhases(stack: Stack, takeover: Takeover, values: Settings): void {
   const phases = stack.phases(takeover, values).map((phase) => phase.name);
   const meant = stack.budget(takeover, values).terms.map((term) => {

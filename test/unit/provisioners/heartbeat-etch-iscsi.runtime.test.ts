@@ -325,7 +325,8 @@ describe('the budget of heartbeat-etch-iscsi', () => {
       );
     expect(termOf(planned, 'already blocked write')).to.be.above(0);
     expect(termOf(lost, 'already blocked write')).to.equal(undefined);
-    // Measured: held up 7.3 s, released in 35.5 s, taken over in 29.5 s, and 3.0 s until the client wrote again.
+    // Measured: held up 7.3 s, released in 35.5 s, taken over in 29.5 s, and 3.0 s until the client wrote
+    // again.
     expect(budget(planned, settings()).seconds).to.be.within(75.3, 125);
   });
 

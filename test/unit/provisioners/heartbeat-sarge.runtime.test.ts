@@ -264,7 +264,8 @@ describe('the budget of a takeover', () => {
     const media = { 'heartbeat.media': 'eth+serial' };
     const longer = (takeover: typeof lost | typeof planned): number =>
       budget(takeover, settings(media)).seconds - budget(takeover, settings()).seconds;
-    // 2000 bits at 19,200 baud; timeo, which the clients wait for, stays as it is. Each term is rounded up to tenths.
+    // 2000 bits at 19,200 baud; timeo, which the clients wait for, stays as it is. Each term is rounded up to
+    // tenths.
     expect(longer(lost)).to.be.within(0, 0.2);
     expect(longer(planned)).to.equal(0);
   });

@@ -34,7 +34,10 @@ const withoutEvidence = [
   'heartbeat-etch-iscsi/both-disks-fail',
 ];
 
-/** Records of built-in scenarios on built-in stacks. The checks of all other entries follow from the text of docs/results.md. */
+/**
+ * Records of built-in scenarios on built-in stacks. The checks of all other entries follow from the text of
+ * docs/results.md.
+ */
 const records = [
   'both-disks',
   'attempt-reset',
@@ -69,7 +72,8 @@ describe('the known failures of the built-in stacks', () => {
 
   it('lose as many writes as docs/results.md shows, within 20 %', () => {
     for (const [key, text] of results) {
-      // The page has no figures for a cell that an earlier version measured. The list keeps those of that version.
+      // The page has no figures for a cell that an earlier version measured. The list keeps those of that
+      // version.
       if (isDue(text)) continue;
       const shown = Number(/(\d+) lost/.exec(text)?.[1] ?? 0);
       expect(listed.get(key)?.lostWrites ?? 0, key).to.be.closeTo(shown, 0.2 * shown);

@@ -238,7 +238,9 @@ describe('the record of a run', () => {
     expect(withPhases(stored).phases).to.deep.equal(built().phases);
   });
 
-  /** Returns the only window of a run in which nfs01 has the service. Its clients wait from 10.1 s to 33.3 s. */
+  /**
+   * Returns the only window of a run in which nfs01 has the service. Its clients wait from 10.1 s to 33.3 s.
+   */
   function windowWith(
     events: readonly TimelineEvent[],
     expected: Partial<WindowRequest> = {},

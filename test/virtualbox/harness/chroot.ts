@@ -18,8 +18,8 @@ export interface Chroot {
 }
 
 /**
- * The chroot, from the cache or newly built: VirtualBox of Debian sid (contrib) without its kernel module. Takes a minute,
- * about 600 MB of disk, and packages from a Debian mirror.
+ * The chroot, from the cache or newly built: VirtualBox of Debian sid (contrib) without its kernel module.
+ * Takes a minute, about 600 MB of disk, and packages from a Debian mirror.
  * @throws Unavailable when it cannot be built here or now
  */
 export async function ensureChroot(env: NodeJS.ProcessEnv, say: (line: string) => void): Promise<Chroot> {
@@ -109,7 +109,10 @@ async function emptyPackage(work: string, name: string): Promise<void> {
   await program('dpkg-deb', ['--build', folder, join(work, `${name}.deb`)]);
 }
 
-/** Whether the age of package lists is checked is the host's decision, which mmdebstrap does not take over by itself. */
+/**
+ * Whether the age of package lists is checked is the host's decision, which mmdebstrap does not take over by
+ * itself.
+ */
 async function validUntilOption(): Promise<string[]> {
   const { stdout } = await execa('apt-config', ['dump', 'Acquire::Check-Valid-Until'], { reject: false });
   return /"(?:false|0|no|off)"/.test(stdout) ? ['--aptopt=Acquire::Check-Valid-Until "false"'] : [];

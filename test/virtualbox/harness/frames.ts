@@ -2,7 +2,10 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** The other end of a machine's cluster cable: a UDP tunnel carries each Ethernet frame in a packet of its own. */
+/**
+ * The other end of a machine's cluster cable: a UDP tunnel carries each Ethernet frame in a packet of its
+ * own.
+ */
 export interface CableEnd {
   port: number;
   readonly frames: number;

@@ -16,8 +16,8 @@ export interface Guests {
 }
 
 /**
- * One SSH server of this process for each node. It knows what lab asks of a bare guest, answers while the node's machine runs
- * and cuts the connection when it does not.
+ * One SSH server of this process for each node. It knows what lab asks of a bare guest, answers while the
+ * node's machine runs and cuts the connection when it does not.
  * @param machineOf how VirtualBox calls a node's machine
  */
 export async function startGuests(

@@ -7,7 +7,10 @@ import { powerOn, stateOf } from '../../../lab/providers/virtualbox/machines.ts'
 import type { VirtualBoxTools } from '../../../lab/providers/virtualbox/tools.ts';
 import { waitFor } from '../../../lab/util/time/wait.ts';
 
-/** A machine of the test: boots the counting boot sector, with NIC 1 as Vagrant has it and one of the cluster's. */
+/**
+ * A machine of the test: boots the counting boot sector, with NIC 1 as Vagrant has it and one of the
+ * cluster's.
+ */
 export interface TestMachine extends MachineId {
   /** File of its first serial port. */
   serial: string;
@@ -34,7 +37,9 @@ export interface MachineOptions {
   boot?: 'disk' | 'net';
 }
 
-/** Makes a machine that is off. Internal networks need the kernel module, so NIC 2 leads into a UDP tunnel. */
+/**
+ * Makes a machine that is off. Internal networks need the kernel module, so NIC 2 leads into a UDP tunnel.
+ */
 export async function makeMachine(
   { tools, folder, bootSector }: MachinePlace,
   name: string,
@@ -113,8 +118,8 @@ export async function counted(machine: TestMachine, least: number, timeoutMs = 3
 }
 
 /**
- * Saves a machine that runs, which lab itself never asks for. Again when VirtualBox fails with an assertion of its own: 7.2.22 on
- * a busy host was seen to end with E_ACCESSDENIED in saveStorageControllers.
+ * Saves a machine that runs, which lab itself never asks for. Again when VirtualBox fails with an assertion
+ * of its own: 7.2.22 on a busy host was seen to end with E_ACCESSDENIED in saveStorageControllers.
  */
 export async function saveState(tools: VirtualBoxTools, id: string): Promise<void> {
   for (let attempt = 1; ; attempt++) {

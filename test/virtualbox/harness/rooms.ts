@@ -6,7 +6,9 @@ import type { Chroot } from './chroot.ts';
 
 /** Folders of a run. All are gone with it. */
 export interface Rooms {
-  /** The same path inside and outside of the chroot; under /tmp, which is the chroot's only writable place. */
+  /**
+   * The same path inside and outside of the chroot; under /tmp, which is the chroot's only writable place.
+   */
   folder: string;
   /** Holds VBoxManage and VBoxHeadless, as VirtualBox installs them. */
   bin: string;
@@ -15,8 +17,8 @@ export interface Rooms {
 }
 
 /**
- * Prepares the chroot and the programs that lead into it. To be called inside of network, mount and process namespaces of
- * the test's own: nothing is undone.
+ * Prepares the chroot and the programs that lead into it. To be called inside of network, mount and process
+ * namespaces of the test's own: nothing is undone.
  */
 export function furnish({ root }: Chroot, folder: string): Rooms {
   const rooms = { folder, bin: join(folder, 'bin'), debianBin: join(folder, 'debian-bin') };

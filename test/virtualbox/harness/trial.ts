@@ -5,8 +5,9 @@ import { counted, makeMachine, placeOf } from './machine.ts';
 import { Unavailable } from './unavailable.ts';
 
 /**
- * Starts one machine with plain VBoxManage commands and sees its guest count. The chroot is made from a suite that moves,
- * and its launcher rests on VirtualBox' inside: when they have parted, that is told, and no test runs.
+ * Starts one machine with plain VBoxManage commands and sees its guest count. The chroot is made from a suite
+ * that moves, and its launcher rests on VirtualBox' inside: when they have parted, that is told, and no test
+ * runs.
  * @returns what runs here, for people
  * @throws Unavailable
  */

@@ -9,7 +9,10 @@ import { makeMachine, type MachinePlace } from './machine.ts';
 const versionForVagrant = '7.0.20r163906';
 
 export interface VagrantStage {
-  /** Folder for the front of PATH: `vagrant` there is the real one, told an older VirtualBox and with settings of its own. */
+  /**
+   * Folder for the front of PATH: `vagrant` there is the real one, told an older VirtualBox and with settings
+   * of its own.
+   */
   bin: string;
   /** A box whose machine boots the counting boot sector. */
   box: string;
@@ -23,10 +26,10 @@ export interface GuestAddress {
 }
 
 /**
- * What stands in for what cannot be here, all of it in Vagrant's own settings of the user, which Vagrant reads before the
- * Vagrantfile of a lab: a communicator that says yes, for a guest has no SSH, and an address of SSH servers of the test for
- * others than Vagrant; NICs in UDP tunnels, for internal networks need the kernel module; the interpreter. The lab's
- * Vagrantfile is used as it is.
+ * What stands in for what cannot be here, all of it in Vagrant's own settings of the user, which Vagrant
+ * reads before the Vagrantfile of a lab: a communicator that says yes, for a guest has no SSH, and an address
+ * of SSH servers of the test for others than Vagrant; NICs in UDP tunnels, for internal networks need the
+ * kernel module; the interpreter. The lab's Vagrantfile is used as it is.
  * @param clusterNics most NICs that a node has beside Vagrant's own
  * @param guests in the order of the topology
  */

@@ -14,15 +14,16 @@ import { nightsInOrder, readJudgement } from './read-nights.ts';
 import type { NightReport } from '../../../results/nights/night-report.ts';
 
 /**
- * The anchor is a fixed set of old runs, which reveals a stall that grows slowly. Accepting a night by hand replaces it with that night's
- * runs. Automatically accepted runs are added only until it has this many.
+ * The anchor is a fixed set of old runs, which reveals a stall that grows slowly. Accepting a night by hand
+ * replaces it with that night's runs. Automatically accepted runs are added only until it has this many.
  */
 const fullAnchorRuns = 10;
 
 export interface Acceptance {
   baseline: Baseline;
   /**
-   * `afresh` is true if the runs replaced the cell's earlier history. `largestLoss` is the most writes that one of them lost or damaged.
+   * `afresh` is true if the runs replaced the cell's earlier history. `largestLoss` is the most writes that
+   * one of them lost or damaged.
    */
   accepted: { cell: string; runs: number; afresh: boolean; largestLoss: number }[];
   /** The cells without a measured run. */
@@ -37,15 +38,16 @@ interface NightToAccept extends Pick<NightReport, 'night' | 'runs' | 'judgement'
 /**
  * Adds a night to the accepted history.
  * - by `hand`: a person accepts all measured runs. A cell that has changed starts a new history with them.
- * - by `unchanged`: automatically. Adds unchanged cells and cells without history, whatever happened to the others. Regressed and
- * improved cells, and those whose stall grows slowly, must be accepted by hand.
+ * - by `unchanged`: automatically. Adds unchanged cells and cells without history, whatever happened to the
+ *   others. Regressed and improved cells, and those whose stall grows slowly, must be accepted by hand.
  *
  * Accepting a night twice has no further effect.
  */
 export function acceptNight({ baseline, night, runs, judgement, by }: NightToAccept): Acceptance {
   const acceptance: Acceptance = { baseline: structuredClone(baseline), accepted: [], left: [] };
   const byId = new Map(runs.map((run) => [run.id, run]));
-  // Keep twice as many runs as a night is compared with (`mostHistory`), so that earlier nights can be judged again.
+  // Keep twice as many runs as a night is compared with (`mostHistory`), so that earlier nights can be judged
+  // again.
   const keptRuns = 2 * judgement.rules.mostHistory;
   for (const judged of judgement.cells) {
     const measured = measuredRuns(night, judged.cell, byId).filter(canBeAccepted);
@@ -140,8 +142,9 @@ export function historyOf(
 }
 
 /**
- * Returns the runs whose loss a person has accepted, by the key of the cell: those of this night and of earlier nights, on any kind of
- * host. A loss is forgotten once the newest `mostHistory` accepted runs have lost nothing, so that its return is a regression.
+ * Returns the runs whose loss a person has accepted, by the key of the cell: those of this night and of
+ * earlier nights, on any kind of host. A loss is forgotten once the newest `mostHistory` accepted runs have
+ * lost nothing, so that its return is a regression.
  * @param runs all runs of the results folder, oldest first
  */
 export function acceptedLossesOf(

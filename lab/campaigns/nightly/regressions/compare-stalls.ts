@@ -22,12 +22,21 @@ export interface Comparison {
   nowMedian: number;
 }
 
-/** The smallest divisor for `share` (the usual write interval), so that a tiny earlier stall does not give a huge percentage. */
+/**
+ * The smallest divisor for `share` (the usual write interval), so that a tiny earlier stall does not give a
+ * huge percentage.
+ */
 const minBaseSeconds = 0.1;
-/** Two samples "barely overlap" (see `pValueOf`) if the rank test gives at most this p-value, or the lowest that it can give. */
+/**
+ * Two samples "barely overlap" (see `pValueOf`) if the rank test gives at most this p-value, or the lowest
+ * that it can give.
+ */
 const rankTestThreshold = 0.01;
 
-/** Compares two non-empty samples of stalls in seconds. A change counts if it is large enough to matter and unlikely to be chance. */
+/**
+ * Compares two non-empty samples of stalls in seconds. A change counts if it is large enough to matter and
+ * unlikely to be chance.
+ */
 export function compareStalls(
   now: readonly number[],
   before: readonly number[],
@@ -39,7 +48,10 @@ export function compareStalls(
   return { ...change, pValue, way: pValue > significance.level ? 'same' : change.way };
 }
 
-/** Returns how much the stalls changed. `way` is `same` below the thresholds in the rules. Does not test for significance. */
+/**
+ * Returns how much the stalls changed. `way` is `same` below the thresholds in the rules. Does not test for
+ * significance.
+ */
 export function changeOf(
   now: readonly number[],
   before: readonly number[],
@@ -54,8 +66,9 @@ export function changeOf(
 }
 
 /**
- * Returns the p-value of a change. Uses the rank test if there are enough runs to reach the significance level. With fewer runs, uses
- * Student's t-test with the pooled spread of all cells, but only if the two samples barely overlap.
+ * Returns the p-value of a change. Uses the rank test if there are enough runs to reach the significance
+ * level. With fewer runs, uses Student's t-test with the pooled spread of all cells, but only if the two
+ * samples barely overlap.
  */
 function pValueOf(
   now: readonly number[],
@@ -64,7 +77,8 @@ function pValueOf(
   { level, spread }: Significance,
   { nightShare }: Rules,
 ): number {
-  // Discount the normal variation between nights (`nightShare`) from tonight's stalls, so that only a larger change counts.
+  // Discount the normal variation between nights (`nightShare`) from tonight's stalls, so that only a larger
+  // change counts.
   const corrected = now.map((stall) => (isSlower ? stall / (1 + nightShare) : stall * (1 + nightShare)));
   const ranks = rankTest(corrected, before);
   const side = isSlower ? 'higher' : 'lower';
@@ -92,5 +106,8 @@ export function isSuspicious(
   return !(compared.way === 'slower' && compared.pValue <= significance.level * certaintyFactor);
 }
 
-/** A slowdown is certain once its p-value is below this fraction of the level. The margin is needed because the test is repeated. */
+/**
+ * A slowdown is certain once its p-value is below this fraction of the level. The margin is needed because
+ * the test is repeated.
+ */
 const certaintyFactor = 0.1;

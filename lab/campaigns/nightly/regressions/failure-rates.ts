@@ -79,7 +79,10 @@ function moreFailures(
   return undefined;
 }
 
-/** Returns a notice for failed runs if accepted runs that passed at the time would also fail under today's rules. */
+/**
+ * Returns a notice for failed runs if accepted runs that passed at the time would also fail under today's
+ * rules.
+ */
 function stricterRulesNotice({ tonight, accepted }: Outcomes): NightFinding[] {
   const fails = failing(tonight).map(({ run }) => run);
   const wouldFailNow = failing(accepted).filter(({ run }) => run.verdict === 'pass').length;

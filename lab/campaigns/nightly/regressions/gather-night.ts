@@ -36,7 +36,8 @@ export interface GatheredNight extends Omit<NightReport, 'judgement'> {
 }
 
 /**
- * Gathers a night and the history before it. Cells and runs are sorted, so that merged shards give the same result as one night.
+ * Gathers a night and the history before it. Cells and runs are sorted, so that merged shards give the same
+ * result as one night.
  * @throws UsageError if there is no such night; the hint suggests a similar id
  */
 export function gatherNight(id: string, sources: NightSources, rules: Rules): GatheredNight {

@@ -31,11 +31,17 @@ import { driftFindings, virtualTimeFindings, stallFindings } from './stall-findi
 import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
 
 export interface JudgeInput extends NightRuns {
-  /** For each cell, the reference runs that reveal a slowly growing stall: those last accepted by hand, else its first runs. */
+  /**
+   * For each cell, the reference runs that reveal a slowly growing stall: those last accepted by hand, else
+   * its first runs.
+   */
   anchors?: ReadonlyMap<string, readonly RunSummary[]>;
   /** For each cell, the runs whose loss of writes a person has accepted. */
   acceptedLosses?: ReadonlyMap<string, readonly RunSummary[]>;
-  /** Returns the package versions of a run. It is called only for runs whose versions differ from those of the accepted run. */
+  /**
+   * Returns the package versions of a run. It is called only for runs whose versions differ from those of the
+   * accepted run.
+   */
   versionsOf: VersionsOf;
 }
 
@@ -50,7 +56,10 @@ export function judgeNight(input: JudgeInput): Judgement {
   return { night: night.id, verdict, sentence: verdictSentence(verdict, cells, { finished }), cells, rules };
 }
 
-/** A night without cells is incomplete, unless it is a shard. With more shards than clusters, some shards may be empty. */
+/**
+ * A night without cells is incomplete, unless it is a shard. With more shards than clusters, some shards may
+ * be empty.
+ */
 function nightVerdict(cells: readonly CellJudgement[], night: NightRuns['night']): Judgement['verdict'] {
   const has = (...verdicts: CellJudgement['verdict'][]): boolean =>
     cells.some(({ verdict }) => verdicts.includes(verdict));
@@ -122,8 +131,9 @@ function cellVerdict(
 }
 
 /**
- * Finds cells that need more runs because it is not certain whether their stalls are longer. Called at the end of a night and after each
- * additional round, until it returns none. No cell gets more than `confirmRepeats` additional runs. All runs count for the judgement.
+ * Finds cells that need more runs because it is not certain whether their stalls are longer. Called at the
+ * end of a night and after each additional round, until it returns none. No cell gets more than
+ * `confirmRepeats` additional runs. All runs count for the judgement.
  */
 export function extraRunsNeeded(input: NightRuns): { cell: string; repeats: number }[] {
   const { night, rules } = input;
@@ -136,7 +146,8 @@ export function extraRunsNeeded(input: NightRuns): { cell: string; repeats: numb
     const extra = night.attempts.filter((each) => each.cell === cell.key && each.repeat > cell.repeats);
     const extraRepeatsDone = new Set(extra.map(({ repeat }) => repeat)).size;
     const repeats = Math.min(cell.repeats, rules.confirmRepeats - extraRepeatsDone);
-    // To save time, request extra runs only for the stall in the first window, usually the failover. Its series has `window: null`.
+    // To save time, request extra runs only for the stall in the first window, usually the failover. Its
+    // series has `window: null`.
     const first = series.find(({ window }) => window === null);
     if (repeats <= 0 || first === undefined || !isComparable(first, rules)) return [];
     return isSuspicious(first.now, first.before, significance, rules) ? { cell: cell.key, repeats } : [];

@@ -7,7 +7,10 @@ import { counted } from '../../../util/text/counted.ts';
 import { errorCheck, failedChecks, failedUnderCurrentRules, lossCheck, stallCheck } from './failed-checks.ts';
 import { idsOf, type CellFigures } from './night-figures.ts';
 
-/** The checks that failed tonight, and are known to fail. The check for lost writes is never among them; see `judgeLoss`. */
+/**
+ * The checks that failed tonight, and are known to fail. The check for lost writes is never among them; see
+ * `judgeLoss`.
+ */
 export interface KnownChecks {
   /** They are on the list of a built-in stack. */
   builtIn: string[];
@@ -86,7 +89,9 @@ export function intermittentNotices(figures: CellFigures, known: KnownChecks, ru
   });
 }
 
-/** Returns a notice for failures that are not known, in a cell that has too few accepted runs to compare with. */
+/**
+ * Returns a notice for failures that are not known, in a cell that has too few accepted runs to compare with.
+ */
 export function failuresWithoutHistory(
   { runs, history }: CellFigures,
   known: KnownChecks,

@@ -22,8 +22,8 @@ interface JudgedLoss {
 }
 
 /**
- * Judges the lost and damaged writes of all of tonight's runs, including broken ones. A loss is a regression unless it is known, and
- * at most twice as large as the known loss.
+ * Judges the lost and damaged writes of all of tonight's runs, including broken ones. A loss is a regression
+ * unless it is known, and at most twice as large as the known loss.
  * @param acceptedLosses the cell's runs whose loss a person has accepted
  */
 export function judgeLoss(figures: CellFigures, acceptedLosses: readonly RunSummary[]): JudgedLoss {

@@ -14,7 +14,10 @@ interface Series {
   before: number[];
 }
 
-/** The runs of a cell (a scenario on a stack), grouped by whether and how they can be compared with earlier runs. */
+/**
+ * The runs of a cell (a scenario on a stack), grouped by whether and how they can be compared with earlier
+ * runs.
+ */
 export interface CellFigures {
   cell: NightCell;
   /** Virtual time is deterministic, so each run is compared with just one accepted run; see `counterpart`. */
@@ -29,7 +32,10 @@ export interface CellFigures {
   otherHost: RunSummary[];
   /** Tonight's runs whose record is missing or unreadable. */
   missingRecords: string[];
-  /** Accepted runs on the same kind of host, oldest first. In virtual time, only the counterparts of tonight's runs, in their order. */
+  /**
+   * Accepted runs on the same kind of host, oldest first. In virtual time, only the counterparts of tonight's
+   * runs, in their order.
+   */
   history: RunSummary[];
   /** The newest accepted runs on the same kind of host that have tonight's settings, whatever their seed. */
   withSameSettings: RunSummary[];
@@ -80,7 +86,10 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
   });
 }
 
-/** Returns true if a run may be part of a baseline. A run that broke or was interrupted may not, even if its verdict is `fail`. */
+/**
+ * Returns true if a run may be part of a baseline. A run that broke or was interrupted may not, even if its
+ * verdict is `fail`.
+ */
 export function canBeAccepted({ verdict, broken }: RunSummary): boolean {
   return verdict !== 'unknown' && broken === null;
 }
@@ -93,7 +102,10 @@ export function idsOf(runs: readonly { id: string }[]): string[] {
   return runs.map(({ id }) => id);
 }
 
-/** Returns the newest of `runs` that has the same fault timing as `run`, i.e. the same seed, repeat number and kind of host. */
+/**
+ * Returns the newest of `runs` that has the same fault timing as `run`, i.e. the same seed, repeat number and
+ * kind of host.
+ */
 export function counterpart(runs: readonly RunSummary[], run: RunSummary): RunSummary | undefined {
   return runs.findLast(
     ({ hostClass, seed, repeat }) =>

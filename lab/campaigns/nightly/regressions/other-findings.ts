@@ -8,7 +8,10 @@ import { secondsText } from './words.ts';
 
 type Weight = NightFinding['weight'];
 
-/** Returns a notice if two servers were active so briefly that the older `lab` of the accepted runs would have ignored it. */
+/**
+ * Returns a notice if two servers were active so briefly that the older `lab` of the accepted runs would have
+ * ignored it.
+ */
 export function brieflyTwoActive({ runs, history }: CellFigures): NightFinding[] {
   const short = runs.filter((run) => wasOverlapIgnored(run, history));
   if (short.length === 0) return [];
@@ -17,7 +20,10 @@ export function brieflyTwoActive({ runs, history }: CellFigures): NightFinding[]
   return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(short) }];
 }
 
-/** Reports runs in which a client lost its lock, unless that is a known failure or also happened in an accepted run. */
+/**
+ * Reports runs in which a client lost its lock, unless that is a known failure or also happened in an
+ * accepted run.
+ */
 export function lostLocks(
   { cell, runs, history, withSameSettings }: CellFigures,
   rules: Rules,
@@ -78,8 +84,9 @@ export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
 }
 
 /**
- * Returns the checks that are unknown in all of tonight's runs, and in no accepted run. Comparing verdicts would miss them in a
- * cell that always fails, because its verdict stays `fail`. (A summary's `failed` includes the unknown checks.)
+ * Returns the checks that are unknown in all of tonight's runs, and in no accepted run. Comparing verdicts
+ * would miss them in a cell that always fails, because its verdict stays `fail`. (A summary's `failed`
+ * includes the unknown checks.)
  */
 export function newlyUnknownChecks({ runs, history }: CellFigures): string[] {
   const unknownIn = ({ failed }: RunSummary): string[] =>

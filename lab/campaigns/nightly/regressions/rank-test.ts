@@ -5,13 +5,16 @@ interface RankTest {
   higher: number;
   /** The probability that the first sample ranks this low or lower by chance. */
   lower: number;
-  /** The smallest possible p-value for samples of these sizes. If it is above the required level, the test cannot decide. */
+  /**
+   * The smallest possible p-value for samples of these sizes. If it is above the required level, the test
+   * cannot decide.
+   */
   minPValue: number;
 }
 
 /**
- * Exact Wilcoxon-Mann-Whitney test, with mid-ranks for equal values. Makes no assumption about the distribution. The package
- * simple-statistics provides only the rank sum, without a p-value.
+ * Exact Wilcoxon-Mann-Whitney test, with mid-ranks for equal values. Makes no assumption about the
+ * distribution. The package simple-statistics provides only the rank sum, without a p-value.
  */
 export function rankTest(first: readonly number[], second: readonly number[]): RankTest {
   if (first.length === 0 || second.length === 0) return { higher: 1, lower: 1, minPValue: 1 };
@@ -30,7 +33,10 @@ export function rankTest(first: readonly number[], second: readonly number[]): R
 const cache = new Map<string, Float64Array>();
 const maxCacheSize = 200;
 
-/** Counts the subsets of `size` ranks that have each sum. Without ties, the result depends only on the sample sizes, so it is cached. */
+/**
+ * Counts the subsets of `size` ranks that have each sum. Without ties, the result depends only on the sample
+ * sizes, so it is cached.
+ */
 function subsetSums(sorted: readonly number[], size: number): Float64Array {
   const hasNoTies = sorted.every((rank, i) => rank === 2 * (i + 1));
   const key = `${size} of ${sorted.length}`;
@@ -58,7 +64,10 @@ function subsetSums(sorted: readonly number[], size: number): Float64Array {
   return counts;
 }
 
-/** Hodges-Lehmann estimate of the shift between two samples: the median of all pairwise differences. Robust against outliers. */
+/**
+ * Hodges-Lehmann estimate of the shift between two samples: the median of all pairwise differences. Robust
+ * against outliers.
+ */
 export function shiftBetween(first: readonly number[], second: readonly number[]): number {
   return medianSorted(first.flatMap((a) => second.map((b) => a - b)).sort((a, b) => a - b));
 }

@@ -13,7 +13,10 @@ import { replaceFile } from '../../../util/files/files.ts';
 import { inOrderOfHistory, type Night } from '../../../results/nights/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 
-/** This file holds the judgement made when the night ended. Later changes to the accepted history do not affect it. */
+/**
+ * This file holds the judgement made when the night ended. Later changes to the accepted history do not
+ * affect it.
+ */
 const judgementFile = 'judgement.json';
 
 const StoredJudgement = z.looseObject({
@@ -33,7 +36,10 @@ export async function saveJudgement(folder: string, judgement: Judgement): Promi
   await replaceFile(file, `${JSON.stringify(judgement, null, 2)}\n`);
 }
 
-/** Returns the nights of a results folder, oldest first. @param note called with a message for each night that cannot be read */
+/**
+ * Returns the nights of a results folder, oldest first.
+ * @param note called with a message for each night that cannot be read
+ */
 export async function nightsInOrder(
   folder: string,
   runs: readonly RunSummary[],
@@ -77,7 +83,9 @@ export async function readSources(store: Store): Promise<ReadSources> {
   return { sources, notes, baselineProblem: problem };
 }
 
-/** Returns the software versions that each run used, by run id. A run whose record cannot be read is left out. */
+/**
+ * Returns the software versions that each run used, by run id. A run whose record cannot be read is left out.
+ */
 export async function versionsOf(
   store: Store,
   runs: Iterable<string>,

@@ -74,7 +74,8 @@ function comparedText(cells: readonly CellJudgement[]): string {
   const compared = cells.filter(({ verdict }) => verdict === 'unchanged' || verdict === 'improved');
   const improved = cells.filter(({ verdict }) => verdict === 'improved');
   const first = cells.filter(({ verdict }) => verdict === 'first-night');
-  // `moved` means that a stall changed without counting as a regression. After an upgrade that change can be large, so show the stall that grew most.
+  // `moved` means that a stall changed without counting as a regression. After an upgrade that change can be
+  // large, so show the stall that grew most.
   const [moved] = compared
     .toSorted((a, b) => (b.shift?.seconds ?? 0) - (a.shift?.seconds ?? 0))
     .flatMap(({ cell, findings, suspects }) =>
@@ -84,7 +85,8 @@ function comparedText(cells: readonly CellJudgement[]): string {
     .filter(({ verdict }) => verdict === 'unchanged')
     .flatMap(({ cell, shift }) => (shift === null ? [] : [{ cell, share: shift.share }]))
     .sort((a, b) => Math.abs(b.share) - Math.abs(a.share));
-  const isVirtual = compared.some(({ shift }) => shift?.pValue === null); // Runs in virtual time are compared exactly, so they have no p-value.
+  // Runs in virtual time are compared exactly, so they have no p-value.
+  const isVirtual = compared.some(({ shift }) => shift?.pValue === null);
   const hasNewRuns = compared.some(({ now, before }) => now.length > before.length);
   const shift =
     moved !== undefined

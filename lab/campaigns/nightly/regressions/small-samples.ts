@@ -1,6 +1,9 @@
 import { gammaln, mean, variance } from 'simple-statistics';
 
-/** One-sided Fisher's exact test: the probability of at least this many failures in the first group if both fail equally often. */
+/**
+ * One-sided Fisher's exact test: the probability of at least this many failures in the first group if both
+ * fail equally often.
+ */
 export function fisherHigher(
   first: { failed: number; of: number },
   second: { failed: number; of: number },
@@ -18,8 +21,8 @@ function logBinomial(of: number, chosen: number): number {
 }
 
 /**
- * The probability that Student's t is at least this high (Abramowitz and Stegun, 26.7.3 and 26.7.4). The package simple-statistics provides
- * only the statistic, without a distribution.
+ * The probability that Student's t is at least this high (Abramowitz and Stegun, 26.7.3 and 26.7.4). The
+ * package simple-statistics provides only the statistic, without a distribution.
  */
 export function studentHigher(t: number, degrees: number): number {
   const angle = Math.atan2(Math.abs(t), Math.sqrt(degrees));
@@ -72,8 +75,8 @@ const borrowedDegrees = 4;
 const minVariance = 0.01 ** 2;
 
 /**
- * Student's t-test for samples that are too small for the rank test. The other cells contribute to the variance like
- * `borrowedDegrees` observations (moderated t-test, Smyth 2004).
+ * Student's t-test for samples that are too small for the rank test. The other cells contribute to the
+ * variance like `borrowedDegrees` observations (moderated t-test, Smyth 2004).
  * @returns one-sided probabilities, like `rankTest`; 1 if the spread is unknown
  */
 export function spreadTest(

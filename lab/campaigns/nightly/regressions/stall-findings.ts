@@ -77,12 +77,16 @@ function governedBy(runs: readonly RunSummary[], name: string): string | null {
   return null;
 }
 
-/** To detect slow growth, this many of the newest runs are compared with the "anchor", a fixed set of old runs. */
+/**
+ * To detect slow growth, this many of the newest runs are compared with the "anchor", a fixed set of old
+ * runs.
+ */
 const recentRuns = 20;
 
 /**
- * Finds a stall that has grown slowly since the runs in `anchor`, without a regression in any single night. Tonight's runs of such a cell
- * are not added to the history automatically, so that further growth becomes a regression.
+ * Finds a stall that has grown slowly since the runs in `anchor`, without a regression in any single night.
+ * Tonight's runs of such a cell are not added to the history automatically, so that further growth becomes a
+ * regression.
  */
 export function driftFindings(
   { runs, history, isVirtual, series }: CellFigures,
@@ -112,13 +116,16 @@ interface Difference {
   isStall: boolean;
   now: number | null;
   before: number | null;
-  /** `slower` or `faster` only for a stall whose change reaches the thresholds in the rules; otherwise `same`. */
+  /**
+   * `slower` or `faster` only for a stall whose change reaches the thresholds in the rules; otherwise `same`.
+   */
   way: 'slower' | 'faster' | 'same';
 }
 
 /**
- * Compares each run in virtual time, to the millisecond, with the accepted run that has the same fault timing. A change of the stall that
- * reaches the thresholds in the rules is a regression or an improvement. Any other difference is a notice.
+ * Compares each run in virtual time, to the millisecond, with the accepted run that has the same fault
+ * timing. A change of the stall that reaches the thresholds in the rules is a regression or an improvement.
+ * Any other difference is a notice.
  * @param setupDiffers whether settings or versions differ as well
  */
 export function virtualTimeFindings(
@@ -146,7 +153,8 @@ function changedRuns(
   if (first === undefined) return [];
   const hasChange = (way: Difference['way']) => (run: typeof first) =>
     run.differences.some((each) => each.way === way);
-  // With other settings or versions, a single run may need one more client retry by chance. So require the median to change, too.
+  // With other settings or versions, a single run may need one more client retry by chance. So require the
+  // median to change, too.
   const medianWays = series.map(
     (all) => isComparable(all, rules) && changeOf(all.now, all.before, rules).way,
   );

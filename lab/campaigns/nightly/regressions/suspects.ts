@@ -11,7 +11,10 @@ export type VersionsOf = (run: string) => RunRecord['versions'] | undefined;
 /** A difference between two runs that may explain a changed result. */
 interface Suspect {
   text: string;
-  /** Which part of `lab` changed, if any: its writer, its commands in the guests (`observer`), or its build of the cluster. */
+  /**
+   * Which part of `lab` changed, if any: its writer, its commands in the guests (`observer`), or its build of
+   * the cluster.
+   */
   of?: 'writer' | 'observer' | 'provisioning' | undefined;
 }
 
@@ -41,7 +44,10 @@ export function suspectsOf({ runs, unknown, history }: CellFigures, versionsOf: 
   ];
 }
 
-/** Describes the change in `lab` itself, if that is the only difference. Provisioning a cluster again does not count as a difference. */
+/**
+ * Describes the change in `lab` itself, if that is the only difference. Provisioning a cluster again does not
+ * count as a difference.
+ */
 export function onlyChangeOfLab(suspects: readonly Suspect[]): string | undefined {
   const changed = suspects.filter(({ of }) => of !== 'provisioning');
   if (changed.length === 0 || changed.some(({ of }) => of === undefined)) return undefined;
@@ -50,7 +56,10 @@ export function onlyChangeOfLab(suspects: readonly Suspect[]): string | undefine
     : 'a new version of lab, which injects the fault at a slightly different time';
 }
 
-/** Returns the ids of the runs whose records `suspectsOf` needs: a cell's latest run and newest accepted run, if their versions differ. */
+/**
+ * Returns the ids of the runs whose records `suspectsOf` needs: a cell's latest run and newest accepted run,
+ * if their versions differ.
+ */
 export function runsWithOtherVersions(input: NightRuns): string[] {
   const wanted = figuresOf(input).flatMap(({ runs, unknown, history }) => {
     const [now, before] = [runs.at(-1) ?? unknown.at(-1), history.at(-1)];

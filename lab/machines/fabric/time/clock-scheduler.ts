@@ -22,12 +22,16 @@ export interface ClockUsers {
 }
 
 /**
- * One clock for all machines of a lab. In each round, the machines that have work run for one quantum (a short time slice). What a machine
- * sends reaches the others only after that round, so nothing arrives in a machine's past. Idle machines are skipped.
+ * One clock for all machines of a lab. In each round, the machines that have work run for one quantum (a
+ * short time slice). What a machine sends reaches the others only after that round, so nothing arrives in a
+ * machine's past. Idle machines are skipped.
  */
 export interface ClockScheduler {
   readonly clock: LabClock;
-  /** Attaches the connection to a machine's gate, the QEMU plugin that holds its clock. A new connection replaces the old one. */
+  /**
+   * Attaches the connection to a machine's gate, the QEMU plugin that holds its clock. A new connection
+   * replaces the old one.
+   */
   attach: (node: string, socket: Duplex) => void;
   /** Queues a frame or serial data, to reach the guest `afterNs` from now. */
   send(node: string, delivery: Omit<QueuedDelivery, 'dueNs'>, afterNs: number): void;
@@ -42,21 +46,33 @@ interface Timer {
   act: (() => void) | undefined;
 }
 
-/** When the clock has been paused for this long, QEMU's main loops get to serve their monitors and SSH connections. */
+/**
+ * When the clock has been paused for this long, QEMU's main loops get to serve their monitors and SSH
+ * connections.
+ */
 const serveAfterMs = 5;
-/** How long QEMU's main loops run between two steps while the clock is limited to real-time speed ("paced"). */
+/**
+ * How long QEMU's main loops run between two steps while the clock is limited to real-time speed ("paced").
+ */
 const pacedServeMs = 2;
 /** While the clock is paced, the maximum virtual time that passes before the main loops run again. */
 const maxGrantNs = 20e6;
-/** A lone busy machine may run this many extra rounds without reporting. A higher limit would delay new commands. */
+/**
+ * A lone busy machine may run this many extra rounds without reporting. A higher limit would delay new
+ * commands.
+ */
 const maxSoloRounds = 80;
-/** A QEMU that does not reply for this long is disconnected, which makes it exit. Replies normally take milliseconds. */
+/**
+ * A QEMU that does not reply for this long is disconnected, which makes it exit. Replies normally take
+ * milliseconds.
+ */
 const stuckAfterMs = 120_000;
 const checkEveryMs = 10_000;
 
 /**
- * Returns a function that detects hung machines. Call it every ten seconds with the number of the pending batch of requests, if
- * any. It counts calls instead of time, so that a suspended host or process is not mistaken for a hang.
+ * Returns a function that detects hung machines. Call it every ten seconds with the number of the pending
+ * batch of requests, if any. It counts calls instead of time, so that a suspended host or process is not
+ * mistaken for a hang.
  */
 export function hangDetector(): (batch: number | undefined) => boolean {
   let last: number | undefined;
@@ -68,7 +84,9 @@ export function hangDetector(): (batch: number | undefined) => boolean {
   };
 }
 
-/** Waits for two turns of the event loop, which guarantees one complete poll of all sockets after this call. */
+/**
+ * Waits for two turns of the event loop, which guarantees one complete poll of all sockets after this call.
+ */
 async function pollAgain(): Promise<void> {
   await nextTurn();
   await nextTurn();
@@ -84,7 +102,8 @@ interface Options {
 
 export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Options): ClockScheduler {
   const guests = new Map<string, GuestClock>();
-  // The queues are kept apart from `guests`, because data for a machine can arrive before its gate has connected.
+  // The queues are kept apart from `guests`, because data for a machine can arrive before its gate has
+  // connected.
   const queues = new Map<string, GuestClock['queue']>();
   const queueFor = (node: string): GuestClock['queue'] => {
     const queue = queues.get(node) ?? createHeap<QueuedDelivery>((a, b) => a.dueNs - b.dueNs);
@@ -131,15 +150,18 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
   };
   const readyGuests = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'at gate');
   /**
-   * A lone busy machine may run ahead ("solo rounds") only if nothing has just happened that could make `lab` stop the clock.
-   * So remember `changes` after each round without guest output or timers, and check later that it is still the same.
+   * A lone busy machine may run ahead ("solo rounds") only if nothing has just happened that could make `lab`
+   * stop the clock. So remember `changes` after each round without guest output or timers, and check later
+   * that it is still the same.
    */
   let changesAtQuietRound: number | undefined;
 
   /**
-   * Runs one round: skips to the earliest pending work, and runs the busy machines for one quantum, at most until `endNs`.
+   * Runs one round: skips to the earliest pending work, and runs the busy machines for one quantum, at most
+   * until `endNs`.
    * @param seen the value of `changes` at the time when `endNs` was determined
-   * @param paceNs the latest time at which a round may begin. It never shortens a round, or runs would depend on the host's speed.
+   * @param paceNs the latest time at which a round may begin. It never shortens a round, or runs would depend
+   *   on the host's speed.
    */
   const step = async (endNs: number, seen: number, paceNs = Infinity): Promise<void> => {
     for (let timer = timers.first(); timer !== undefined && timer.atNs <= nowNs; timer = timers.first()) {
@@ -168,7 +190,8 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
     const runs = busy.map((guest) => run(guest, untilNs, soloRounds(guest)));
     nowNs = untilNs;
     await awaitBatch(runs);
-    // Poll again, because Node may have read the report that ends this round before data that the guest sent on another socket.
+    // Poll again, because Node may have read the report that ends this round before data that the guest sent
+    // on another socket.
     await pollAgain();
     changesAtQuietRound = (await collect()) ? undefined : seen;
   };
@@ -179,7 +202,10 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
     await awaitBatch(lagging.map((guest) => run(guest, nowNs)));
   };
 
-  /** Lets each QEMU serve its monitor and SSH with the clock paused, until `changes` differs from `seen` or `limitMs` passes. */
+  /**
+   * Lets each QEMU serve its monitor and SSH with the clock paused, until `changes` differs from `seen` or
+   * `limitMs` passes.
+   */
   const serve = async (seen: number, limitMs = Infinity): Promise<void> => {
     await catchUp();
     const served = readyGuests();
@@ -197,7 +223,8 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
       if (endNs === undefined) {
         pace = undefined;
         if (!(await changeSince(seen, serveAfterMs))) await serve(seen);
-        // Before the clock restarts, drain all sockets, so that earlier data is handled first. Repeat after any further change.
+        // Before the clock restarts, drain all sockets, so that earlier data is handled first. Repeat after
+        // any further change.
         for (let last; last !== changes;) {
           last = changes;
           await pollAgain();
@@ -220,7 +247,8 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
         } else {
           await serve(seen, pacedServeMs);
           const realMs = performance.now();
-          // Allow as much virtual time as real time has passed, but cap it, so that a slow host does not catch up in a burst.
+          // Allow as much virtual time as real time has passed, but cap it, so that a slow host does not
+          // catch up in a burst.
           const grantNs = Math.min((realMs - pace.grantedMs) * 1e6, maxGrantNs);
           pace = { untilNs: pace.untilNs + Math.ceil(grantNs), grantedMs: realMs };
         }

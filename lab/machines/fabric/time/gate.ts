@@ -2,17 +2,27 @@ import type { Duplex } from 'node:stream';
 import { InfrastructureError } from '../../../util/errors.ts';
 
 /*
- * In virtual time, the fabric (the lab's virtual switch) keeps the machines in step by running them in short time slices. Each
- * QEMU loads a plugin, the "gate" (providers/qemu/virtual-time/gate.c), and this file talks to it over a socket. The fabric sends
- * an instruction such as "run until time T". At T, the plugin stops the guest, sends a report with its time and state, and waits
- * for the next instruction. A guest that waits like this is "at the gate".
+ * In virtual time, the fabric (the lab's virtual switch) keeps the machines in step by running them in short
+ * time slices. Each QEMU loads a plugin, the "gate" (providers/qemu/virtual-time/gate.c), and this file talks
+ * to it over a socket. The fabric sends an instruction such as "run until time T". At T, the plugin stops the
+ * guest, sends a report with its time and state, and waits for the next instruction. A guest that waits like
+ * this is "at the gate".
  */
 
-/** The requests that the fabric can send to the plugin, with their codes on the wire. These are not CPU instructions. */
+/**
+ * The requests that the fabric can send to the plugin, with their codes on the wire. These are not CPU
+ * instructions.
+ */
 const instructions = {
-  /** Run until a given time. The instruction carries frames and serial data, each with the time at which it reaches the guest. */
+  /**
+   * Run until a given time. The instruction carries frames and serial data, each with the time at which it
+   * reaches the guest.
+   */
   run: 0,
-  /** Keep the guest stopped, but let QEMU's main loop handle monitor commands and forwarded ports until the next instruction. */
+  /**
+   * Keep the guest stopped, but let QEMU's main loop handle monitor commands and forwarded ports until the
+   * next instruction.
+   */
   serve: 1,
   /** End `serve` and send a new report, because the main loop may have woken the guest. */
   report: 2,
@@ -22,11 +32,20 @@ export type Instruction = keyof typeof instructions;
 /** The state of a machine. Times are on its own clock. */
 export interface Report {
   nowNs: number;
-  /** When the guest next needs to run: now if it is busy, otherwise at its next timer (Infinity if it has none). */
+  /**
+   * When the guest next needs to run: now if it is busy, otherwise at its next timer (Infinity if it has
+   * none).
+   */
   wakeNs: number;
-  /** `at gate`: waiting for an instruction. `resuming`: resumed after a pause, and about to send a report without being asked. */
+  /**
+   * `at gate`: waiting for an instruction. `resuming`: resumed after a pause, and about to send a report
+   * without being asked.
+   */
   state: 'paused' | 'at gate' | 'resuming';
-  /** For the plugin's self-test: a bit mask of the plugin's libc wrappers that QEMU has called (main-loop.c). Only `testClockPlugin` reads it. */
+  /**
+   * For the plugin's self-test: a bit mask of the plugin's libc wrappers that QEMU has called (main-loop.c).
+   * Only `testClockPlugin` reads it.
+   */
   wrappers?: number | undefined;
 }
 
@@ -41,7 +60,8 @@ export interface Delivery {
 export interface Gate {
   /**
    * Sends an instruction and returns the report that answers it.
-   * @param soloRounds how many extra time slices the machine may run without reporting, while it stays busy and sends nothing
+   * @param soloRounds how many extra time slices the machine may run without reporting, while it stays busy
+   *   and sends nothing
    * @throws InfrastructureError if QEMU has exited
    */
   ask(
@@ -63,9 +83,15 @@ const deliveryBytes = 16;
 type Request = Parameters<Gate['ask']> | ['serve'];
 
 interface Listeners {
-  /** Called for unsolicited reports: the machine was paused, was resumed, or has reached the gate after starting or resuming. */
+  /**
+   * Called for unsolicited reports: the machine was paused, was resumed, or has reached the gate after
+   * starting or resuming.
+   */
   onReport: (report: Report) => void;
-  /** Called before each report is handled, with the number of extra time slices (`soloRounds`) that the machine ran. */
+  /**
+   * Called before each report is handled, with the number of extra time slices (`soloRounds`) that the
+   * machine ran.
+   */
   onSolo?: (rounds: number) => void;
   onEnd: () => void;
 }
@@ -92,7 +118,8 @@ export function openGate(node: string, socket: Duplex, { onReport, onSolo, onEnd
       resolve(report);
       if (report.state === 'paused') onReport(report);
     } else if (replyTo === 0 && pending === undefined) {
-      // QEMU interrupts `serve` when it needs the guest's CPU thread, e.g. for a reset. In that case, send `serve` again.
+      // QEMU interrupts `serve` when it needs the guest's CPU thread, e.g. for a reset. In that case, send
+      // `serve` again.
       if (isServing && report.state === 'at gate') send('serve');
       else onReport(report);
     }

@@ -11,7 +11,10 @@ export interface QueuedDelivery extends Delivery {
 export interface GuestClock {
   readonly name: string;
   readonly gate: Gate;
-  /** `paused` includes machines that have exited or not yet reported. `resuming`: just resumed. `at gate`: can be scheduled. */
+  /**
+   * `paused` includes machines that have exited or not yet reported. `resuming`: just resumed. `at gate`: can
+   * be scheduled.
+   */
   state: Report['state'];
   /** True while the fabric is waiting for the plugin to reply. */
   isReplyPending: boolean;
@@ -27,7 +30,10 @@ export interface GuestClock {
 /** The largest number of deliveries in one message to the plugin, whose count field has 16 bits. */
 const maxDeliveries = 60_000;
 
-/** @param onChange called when the plugin reports unprompted, e.g. after a pause or a resume, and when QEMU exits */
+/**
+ * @param onChange called when the plugin reports unprompted, e.g. after a pause or a resume, and when QEMU
+ *   exits
+ */
 export function createGuestClock(
   name: string,
   socket: Duplex,

@@ -5,7 +5,10 @@ import { lengthBytes } from '../switch.ts';
 import { maxQueueBytes } from '../port.ts';
 import type { ClockScheduler } from './clock-scheduler.ts';
 
-/** Identifies one NIC or serial port of a guest. `port` is its index among the arguments of the guest's QEMU plugin (the gate). */
+/**
+ * Identifies one NIC or serial port of a guest. `port` is its index among the arguments of the guest's QEMU
+ * plugin (the gate).
+ */
 export interface GuestPort {
   node: string;
   port: number;
@@ -13,8 +16,9 @@ export interface GuestPort {
 }
 
 /**
- * The connections of all guests in virtual time. What a guest sends in a round is handled after the round, in a fixed order of guests, so
- * that the host's scheduling does not affect the result. What is sent to a guest goes through its QEMU plugin.
+ * The connections of all guests in virtual time. What a guest sends in a round is handled after the round, in
+ * a fixed order of guests, so that the host's scheduling does not affect the result. What is sent to a guest
+ * goes through its QEMU plugin.
  */
 export interface GuestLines {
   open(place: GuestPort, socket: Socket): Duplex;
@@ -74,7 +78,8 @@ export function createGuestLines(latencyNs: number, scheduler: () => ClockSchedu
         if (!place.isNic) hasSerialData = true;
         duplex.push(bytes);
       }
-      // Let the readers of serial data run before the next round, because they may pause the clock, e.g. to fence a server.
+      // Let the readers of serial data run before the next round, because they may pause the clock, e.g. to
+      // fence a server.
       if (hasSerialData) await nextTurn();
       return hasAny;
     },

@@ -1,8 +1,9 @@
 import type { ClockUsers } from './clock-scheduler.ts';
 
 /**
- * A `lab` command that uses the virtual clock. The clock is paused while any participant is busy, and while there are no participants.
- * The fabric sends participants messages about what it has observed, such as a frame or a request to fence a node.
+ * A `lab` command that uses the virtual clock. The clock is paused while any participant is busy, and while
+ * there are no participants. The fabric sends participants messages about what it has observed, such as a
+ * frame or a request to fence a node.
  */
 export interface Participant {
   /**
@@ -18,7 +19,10 @@ export interface Participant {
 
 export interface Participants extends ClockUsers {
   join: () => Participant;
-  /** Call this before a message is sent to a participant. All participants then wake up before the clock takes its next step. */
+  /**
+   * Call this before a message is sent to a participant. All participants then wake up before the clock takes
+   * its next step.
+   */
   notify: () => void;
   /** Keeps the clock paused until `work` has ended. */
   whilePaused<T>(work: () => Promise<T>): Promise<T>;
@@ -30,7 +34,10 @@ interface Sleep {
   wake: () => void;
 }
 
-/** `publishTime` writes the time to the file that participants read. `reschedule` makes the scheduler ask again how far time may run. */
+/**
+ * `publishTime` writes the time to the file that participants read. `reschedule` makes the scheduler ask
+ * again how far time may run.
+ */
 export function createParticipants(publishTime: () => void, reschedule: () => void): Participants {
   const participants = new Map<Participant, Sleep | undefined>();
   /** Participants that may have unread messages. If one is busy now, its next `sleep` returns at once. */
@@ -47,8 +54,9 @@ export function createParticipants(publishTime: () => void, reschedule: () => vo
     untilNs: () => {
       if (pauseCount > 0 || participants.size === 0) return undefined;
       let untilNs = Infinity;
-      // A message can also be sent between two clock steps, e.g. after fencing. Wake the participants before the next step;
-      // otherwise the virtual time at which they react would depend on the host's speed, and a run could not be replayed.
+      // A message can also be sent between two clock steps, e.g. after fencing. Wake the participants before
+      // the next step; otherwise the virtual time at which they react would depend on the host's speed, and a
+      // run could not be replayed.
       for (const participant of notified) wake(participant);
       for (const sleep of participants.values()) {
         if (sleep === undefined) return undefined;
@@ -58,7 +66,8 @@ export function createParticipants(publishTime: () => void, reschedule: () => vo
     },
     isPaced: () => [...participants.values()].some((sleep) => sleep?.isPaced === true),
     afterRound: (nowNs) => {
-      // Always publish the time, because a participant also reads it when a host event such as Ctrl-C wakes it.
+      // Always publish the time, because a participant also reads it when a host event such as Ctrl-C wakes
+      // it.
       publishTime();
       for (const [participant, sleep] of participants)
         if (sleep !== undefined && (notified.has(participant) || sleep.untilNs <= nowNs)) wake(participant);

@@ -10,7 +10,10 @@ import {
 } from '../../../util/time/lab-clock.ts';
 import { createHeap } from './heap.ts';
 
-/** The requests with which this process lets the fabric's virtual clock run (`sleep`) and stops it again (`wake`). */
+/**
+ * The requests with which this process lets the fabric's virtual clock run (`sleep`) and stops it again
+ * (`wake`).
+ */
 export interface Sleeper {
   sleep(untilMs: number, isPaced: boolean): Promise<void>;
   wake(): Promise<void>;
@@ -18,7 +21,10 @@ export interface Sleeper {
 
 /** This process's participation in the virtual time of a lab. */
 export interface ClockParticipation {
-  /** Call this when the fabric has exited. Until `leave`, the lab's clock continues from its last value at real speed. */
+  /**
+   * Call this when the fabric has exited. Until `leave`, the lab's clock continues from its last value at
+   * real speed.
+   */
   lose(): void;
   /** Switches this process back to the host's clock. */
   leave(): void;
@@ -51,15 +57,17 @@ const resolutionMs = 1e-6;
 /** The clock file of each current connection; a process may have several connections to one lab. */
 const clockFilesInUse: string[] = [];
 
-/** Short work ends within this many turns of the event loop. After that, polling slows down to save CPU time. */
+/**
+ * Short work ends within this many turns of the event loop. After that, polling slows down to save CPU time.
+ */
 const fastPollTurns = 100;
 /** The pending call of `untilIdle`, which all connections of this process share. */
 let idleWait: Promise<void> | undefined;
 
 /** Waits until this process has no work pending on the host, such as file I/O or a child process. */
 async function untilIdle(): Promise<void> {
-  // Wait at least three turns of the event loop: the first may have polled the sockets before the fabric wrote to them, the
-  // second reads the data, and a closed socket is reported only in the third.
+  // Wait at least three turns of the event loop: the first may have polled the sockets before the fabric
+  // wrote to them, the second reads the data, and a closed socket is reported only in the third.
   for (let turns = 0; turns < 3 || isBusy(); turns++) await (turns < fastPollTurns ? nextTurn() : pause(1));
   idleWait = undefined;
 }
@@ -70,8 +78,8 @@ function isBusy(): boolean {
 }
 
 /**
- * Follows the clock of a lab in virtual time. The clock is paused while this process is busy, and runs while it only
- * waits for the lab.
+ * Follows the clock of a lab in virtual time. The clock is paused while this process is busy, and runs while
+ * it only waits for the lab.
  * @throws InfrastructureError if this process follows the clock of another lab
  */
 export function takePart(clockFile: string, fabric: Sleeper): ClockParticipation {
@@ -113,7 +121,8 @@ export function takePart(clockFile: string, fabric: Sleeper): ClockParticipation
     nowMs,
     after: (ms, act) => {
       if (aheadMs !== undefined) return hostClock.after(ms, act);
-      // Round tiny delays up to 2 ns, so that the clock advances. Otherwise a loop that waits out a rounding error never ends.
+      // Round tiny delays up to 2 ns, so that the clock advances. Otherwise a loop that waits out a rounding
+      // error never ends.
       const timer: Timer = { atMs: nowMs() + (ms > 0 ? Math.max(ms, 2 * resolutionMs) : ms), act };
       timers.add(timer);
       if (sleepsUntilMs !== undefined && timer.atMs < sleepsUntilMs) {

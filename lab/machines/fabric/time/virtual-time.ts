@@ -9,20 +9,27 @@ import { startClockScheduler, type ClockScheduler } from './clock-scheduler.ts';
 import { createGuestLines, type GuestPort } from './guest-lines.ts';
 import { createParticipants, type Participants } from './participants.ts';
 
-/** A lab's virtual clock. It runs as fast as the host can emulate, and pauses while any `lab` process is busy or none is connected. */
+/**
+ * A lab's virtual clock. It runs as fast as the host can emulate, and pauses while any `lab` process is busy
+ * or none is connected.
+ */
 export interface VirtualTime
   extends Pick<Participants, 'join' | 'notify'>, Pick<ClockScheduler, 'attach' | 'end'> {
   readonly clockFile: string;
   readonly pressPower: typeof pressPower;
-  /** Wraps the socket of a guest's NIC or serial port, so that its data moves in virtual time. Returns other sockets as is. */
+  /**
+   * Wraps the socket of a guest's NIC or serial port, so that its data moves in virtual time. Returns other
+   * sockets as is.
+   */
   open(socketName: string, socket: Socket): Duplex;
 }
 
 /** How long a machine runs before its output is passed to the others. */
 const quantumNs = 250_000;
 /**
- * The delay from the end of a quantum until a frame or a command arrives. It must not be 0: a machine that has already reached
- * the end of the quantum would then get the data one nanosecond later than a machine that has not.
+ * The delay from the end of a quantum until a frame or a command arrives. It must not be 0: a machine that
+ * has already reached the end of the quantum would then get the data one nanosecond later than a machine that
+ * has not.
  */
 const latencyNs = 1000;
 

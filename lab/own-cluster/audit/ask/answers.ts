@@ -23,7 +23,10 @@ import { Transition, activationsIn, deactivatedIn, type Activation } from './tra
 export interface Answers {
   /** The results of crm_simulate; absent if the cluster does not use Pacemaker. */
   simulations?: Simulations;
-  /** The output of Corosync when it tests corosync.conf, and when it starts with the quorum options of that file. */
+  /**
+   * The output of Corosync when it tests corosync.conf, and when it starts with the quorum options of that
+   * file.
+   */
   corosyncErrors?: string;
 }
 
@@ -41,12 +44,16 @@ export async function askPacemakerAndCorosync(configuration: Configuration, tool
 }
 
 /**
- * One simulation: the cluster starts while no node but `node` has current data (`start`). After the other nodes have caught
- * up, `node` fails (`afterFailure`) and returns (`comeback`). Each list has the resources that are started or promoted in that step.
+ * One simulation: the cluster starts while no node but `node` has current data (`start`). After the other
+ * nodes have caught up, `node` fails (`afterFailure`) and returns (`comeback`). Each list has the resources
+ * that are started or promoted in that step.
  */
 export interface Simulation {
   node: string;
-  /** False if `node` has no replica, e.g. a quorum node. It cannot start as primary, but its failure and return are still simulated. */
+  /**
+   * False if `node` has no replica, e.g. a quorum node. It cannot start as primary, but its failure and
+   * return are still simulated.
+   */
   hasData: boolean;
   start: Activation[];
   afterFailure: Activation[];
@@ -60,9 +67,15 @@ export interface Simulations {
   byNode: Simulation[];
   /** Additional simulations, in which a node runs the services that it does not run in `byNode`. */
   otherPlacements: Simulation[];
-  /** Additional simulated starts, in which different DRBD resources have their current data on different nodes. */
+  /**
+   * Additional simulated starts, in which different DRBD resources have their current data on different
+   * nodes.
+   */
   startsWithDisksOnDifferentNodes: Activation[][];
-  /** One simulated resource failure for each monitored service: where the resource ran, and where it is restarted, if at all. */
+  /**
+   * One simulated resource failure for each monitored service: where the resource ran, and where it is
+   * restarted, if at all.
+   */
   failures: { resource: Resource; from: string; to: string | undefined }[];
   /** Why the simulation may not match the real servers; undefined if no such reason is known. */
   whyUnreliable: string | undefined;
@@ -95,7 +108,10 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
   const hasData = (node: string): boolean =>
     disks.length === 0 || replicas.some((each) => each.includes(node));
   const firstDataNodeIndex = nodes.findIndex(hasData);
-  /** Builds a simulation in which `node` fails ('' for none). Resource failures are simulated once, on the first data node. */
+  /**
+   * Builds a simulation in which `node` fails ('' for none). Resource failures are simulated once, on the
+   * first data node.
+   */
   const question = (node: string, initialPrimaryByDisk: (disk: number) => string | undefined) => {
     const primaries = new Map(disks.map((disk, n) => [disk, initialPrimaryByDisk(n)]));
     const failures =
@@ -104,8 +120,8 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
   };
   const questions = [
     ...nodes.map((node) => question(node, (n) => (replicas[n]?.includes(node) === true ? node : undefined))),
-    // Add starts in which the DRBD resources have their current data on different nodes. Each start uses one bit of a resource's
-    // index to pick the node, so any two resources are separated at least once.
+    // Add starts in which the DRBD resources have their current data on different nodes. Each start uses one
+    // bit of a resource's index to pick the node, so any two resources are separated at least once.
     ...Array.from({ length: Math.ceil(Math.log2(Math.max(1, disks.length))) }, (_, bit) =>
       question('', (n) => replicas[n]?.[(n >> bit) & 1]),
     ),
@@ -199,7 +215,10 @@ async function placeOtherServices(
   return found;
 }
 
-/** Returns one resource for each service: its daemon, e.g. the NFS server, or else the last resource with an unknown agent, presumably the user's application. */
+/**
+ * Returns one resource for each service: its daemon, e.g. the NFS server, or else the last resource with an
+ * unknown agent, presumably the user's application.
+ */
 export function servicesOf(configuration: Configuration): Resource[] {
   const uncloned = resourcesOf(configuration).filter(isInNoClone);
   return [...new Set(uncloned.map((each) => movingWith(configuration, each)))].flatMap((group) => {

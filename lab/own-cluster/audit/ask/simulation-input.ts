@@ -15,7 +15,10 @@ import {
 import { isOn, valueOf } from '../../source.ts';
 import { attribute, childrenOf, descendantsOf, element, xmlOf, type Element } from '../../tools/element.ts';
 
-/** Returns the names of the nodes. If the cluster manager lists fewer than two, takes them from other files or makes them up. */
+/**
+ * Returns the names of the nodes. If the cluster manager lists fewer than two, takes them from other files or
+ * makes them up.
+ */
 export function nodesToSimulate(configuration: Configuration): string[] {
   const members = clusterMembersOf(configuration).map(({ name }) => name);
   const mentioned = descendantsOf(configuration.cib?.configuration, 'rsc_location', 'expression').flatMap(
@@ -32,7 +35,10 @@ export function nodesToSimulate(configuration: Configuration): string[] {
   return [first, first === 'server2' ? 'server1' : 'server2'];
 }
 
-/** Returns the nodes with a replica of this DRBD resource according to the DRBD files. If they name too few, uses Pacemaker's constraints. */
+/**
+ * Returns the nodes with a replica of this DRBD resource according to the DRBD files. If they name too few,
+ * uses Pacemaker's constraints.
+ */
 export function replicaNodesOf(
   configuration: Configuration,
   disk: Resource,
@@ -92,7 +98,10 @@ export function simulationCaveat(configuration: Configuration, cib: Cib): string
   return undefined;
 }
 
-/** Guesses whether this is stacked DRBD, which replicates between two sites and follows a floating address at each of them. */
+/**
+ * Guesses whether this is stacked DRBD, which replicates between two sites and follows a floating address at
+ * each of them.
+ */
 function isStacked(configuration: Configuration, cib: Cib, disk: Resource): boolean {
   return cib.constraints.some(
     ({ kind, leader, follower, hasRole }) =>
@@ -104,10 +113,12 @@ function isStacked(configuration: Configuration, cib: Cib, disk: Resource): bool
 }
 
 /**
- * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with the attributes that the agents would set. To expose
- * missing colocations, it pins the storage to one node at first, and gives all other resources a weak preference for a different node.
+ * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with the attributes that the agents
+ * would set. To expose missing colocations, it pins the storage to one node at first, and gives all other
+ * resources a weak preference for a different node.
  * @param node the node on which the service should start; if it is empty, no preferences are added
- * @param initialPrimaryByDisk for each DRBD resource, the node on which it is first promoted; undefined lets the scheduler choose
+ * @param initialPrimaryByDisk for each DRBD resource, the node on which it is first promoted; undefined lets
+ *   the scheduler choose
  * @param pinned the resources to start on `node` in place of the storage
  */
 export function cibForSimulation(
@@ -120,7 +131,8 @@ export function cibForSimulation(
 ): string {
   const copy = structuredClone(cib.configuration);
   const section = (tag: string): Element => childrenOf(copy, tag)[0] ?? element(tag, {});
-  // ask-scheduler.py removes elements with the id prefix `lab-first` before it simulates failures: they only set the initial placement.
+  // ask-scheduler.py removes elements with the id prefix `lab-first` before it simulates failures: they only
+  // set the initial placement.
   let ids = 0;
   const nvpairs = (prefix: string, score: string, values: Record<string, string>): Element =>
     element(
@@ -158,16 +170,19 @@ export function cibForSimulation(
   const uncloned = cib.resources.filter((each) => isInNoClone(each) && kindOf(each) !== 'fence');
   const outermostIdOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
   const pinnedIds = (pinned ?? [anchorAmong(uncloned, initialPrimaryByDisk.size > 0)]).map(outermostIdOf);
-  // Add preferences only in a symmetric cluster. In an opt-in cluster, they would let resources run on nodes that the user has not allowed.
+  // Add preferences only in a symmetric cluster. In an opt-in cluster, they would let resources run on nodes
+  // that the user has not allowed.
   if (node !== '' && isOn(valueOf(cib.properties, 'symmetric-cluster') ?? 'true'))
     for (const [top, each] of new Map(uncloned.map((one) => [outermostIdOf(one), one])))
       if (pinnedIds.includes(top)) addLocation('lab-first', each, node, '100000');
       else addLocation('lab-first', each, nodes.find((other) => other !== node) ?? node, '1');
   translateProperties(section('crm_config'), cib);
-  // The scheduler refuses the obsolete class `heartbeat`. No agent runs in a simulation, so another class can replace it.
+  // The scheduler refuses the obsolete class `heartbeat`. No agent runs in a simulation, so another class can
+  // replace it.
   for (const { attributes } of descendantsOf(copy, 'primitive', 'template'))
     if (attributes['class'] === 'heartbeat') attributes['class'] = 'lsb';
-  // Without a fence device the scheduler would start nothing, so add a dummy. The rule `noFencing` checks the real devices.
+  // Without a fence device the scheduler would start nothing, so add a dummy. The rule `noFencing` checks the
+  // real devices.
   if (resourcesOf(configuration, 'fence').length === 0)
     section('resources').children.push(
       element('primitive', { id: 'lab-fence', class: 'stonith', type: 'fence_lab' }),
@@ -175,7 +190,10 @@ export function cibForSimulation(
   return xmlOf(copy);
 }
 
-/** Returns the resource to pin to the first node. A promotable clone of DRBD needs none, because its promotion scores pin it. */
+/**
+ * Returns the resource to pin to the first node. A promotable clone of DRBD needs none, because its promotion
+ * scores pin it.
+ */
 function anchorAmong(uncloned: readonly Resource[], hasPromotableDisk: boolean): Resource | undefined {
   const disk = uncloned.find((each) => kindOf(each) === 'drbd');
   if (disk !== undefined || hasPromotableDisk) return disk;
@@ -184,8 +202,8 @@ function anchorAmong(uncloned: readonly Resource[], hasPromotableDisk: boolean):
 }
 
 /**
- * Translates newer names and values of properties for this scheduler. If a property is set under both names, the new one wins: the
- * old entry gets a name that the scheduler ignores.
+ * Translates newer names and values of properties for this scheduler. If a property is set under both names,
+ * the new one wins: the old entry gets a name that the scheduler ignores.
  */
 function translateProperties(section: Element, { properties }: Cib): void {
   for (const pair of descendantsOf(section, 'nvpair')) {

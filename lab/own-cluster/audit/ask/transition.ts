@@ -52,7 +52,10 @@ export function deactivatedIn(configuration: Configuration, transition: Transiti
   });
 }
 
-/** Returns the start actions of heartbeat or keepalived, which start the resources of each node one after the other. */
+/**
+ * Returns the start actions of heartbeat or keepalived, which start the resources of each node one after the
+ * other.
+ */
 export function startWithoutPacemaker(configuration: Configuration): Transition {
   const lastActionOnNode = new Map<string, string>();
   return resourceLinesOf(configuration).flatMap(({ node, resources }, line) =>

@@ -10,14 +10,16 @@ import { defaultHardware } from './hardware.ts';
 import { testClockPlugin } from './prove.ts';
 
 /*
- * The plugin delays flushes by replacing a function of QEMU. Link-time optimisation inlines that function, and flushes then take no
- * time. Everything else in virtual time still works.
+ * The plugin delays flushes by replacing a function of QEMU. Link-time optimisation inlines that function,
+ * and flushes then take no time. Everything else in virtual time still works.
  */
 
 /** The last build of QEMU that was found to delay flushes. */
 const Proven = z.strictObject({ qemu: z.string() });
 
-/** Returns whether the plugin can delay the flushes of this host's QEMU; undefined if it does not work at all. */
+/**
+ * Returns whether the plugin can delay the flushes of this host's QEMU; undefined if it does not work at all.
+ */
 export async function canDelayFlushes(): Promise<boolean | undefined> {
   const file = join(cacheDirectory(), 'delays-flushes.json');
   const { build: qemu } = await qemuVersion();
@@ -50,7 +52,8 @@ export function withoutFlushDelay(askedMs: number | undefined, progress: Progres
 }
 
 /**
- * Returns the `flushMs` with which a frozen cluster can be restored. It may have been frozen with another build of the same QEMU.
+ * Returns the `flushMs` with which a frozen cluster can be restored. It may have been frozen with another
+ * build of the same QEMU.
  * @param flushMs the value that the cluster would get
  * @param askedMs the value that the user has set for this command, if any
  */

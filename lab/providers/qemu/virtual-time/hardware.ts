@@ -21,7 +21,10 @@ export type VirtualHardware = z.infer<typeof VirtualHardware>;
 
 export const defaultHardware = { mips: 1000, flushMs: 0.05 } as const;
 
-/** Returns the hardware of an existing cluster. Older versions of lab did not store it, and used these defaults. */
+/**
+ * Returns the hardware of an existing cluster. Older versions of lab did not store it, and used these
+ * defaults.
+ */
 export function storedHardware({ mips = 1000, flushMs = 0 }: VirtualHardware) {
   return { mips, flushMs };
 }

@@ -13,8 +13,9 @@ import { lastLines, runProgram } from '../../../util/programs/run-program.ts';
 import { cacheDirectory, makePrivateFolder } from '../paths.ts';
 
 /**
- * The "gate": a QEMU plugin that lets the fabric control a guest's clock. It is also loaded with LD_PRELOAD, which splits paths
- * at spaces and colons. So the path is relative, and QEMU is started in the plugin's folder.
+ * The "gate": a QEMU plugin that lets the fabric control a guest's clock. It is also loaded with LD_PRELOAD,
+ * which splits paths at spaces and colons. So the path is relative, and QEMU is started in the plugin's
+ * folder.
  */
 export const gatePlugin = './gate.so';
 
@@ -23,7 +24,10 @@ export const pluginSources = fileURLToPath(new URL('.', import.meta.url));
 const sourceFiles = 'build.sh main-loop.c main-loop.h flush.c flush.h gate.c qemu.h room.c room.h'.split(' ');
 const buildTimeoutMs = 120_000;
 
-/** Returns the environment variables for a QEMU that loads the plugin. Without a version of the plugin API, it loads none. */
+/**
+ * Returns the environment variables for a QEMU that loads the plugin. Without a version of the plugin API, it
+ * loads none.
+ */
 export function gateEnvironment(version: number | undefined): Record<string, string> {
   if (version === undefined) return {};
   return { LD_PRELOAD: gatePlugin, LD_BIND_NOW: '1', LAB_GATE_PLUGIN_VERSION: String(version) };
@@ -39,7 +43,8 @@ export async function pluginFolder(): Promise<string> {
   if (built !== undefined) return built;
   const folder = join(cacheDirectory(), 'plugins');
   await makePrivateFolder(folder);
-  // Pause virtual time during the build. Otherwise the first machine would start running while the others still wait for the build lock.
+  // Pause virtual time during the build. Otherwise the first machine would start running while the others
+  // still wait for the build lock.
   return await hostWork(
     cachedBuild(
       {
@@ -61,7 +66,10 @@ export async function lacksCompiler(): Promise<boolean> {
   return (await findBuiltPlugin(await sourcesHash(pluginSources))) === undefined;
 }
 
-/** Installs the compiler if it is needed. @throws HostError with the command to run if lab may not install packages */
+/**
+ * Installs the compiler if it is needed.
+ * @throws HostError with the command to run if lab may not install packages
+ */
 export async function ensureCompiler(progress: Progress, signal: AbortSignal): Promise<void> {
   if (!(await lacksCompiler())) return;
   const { env } = process;

@@ -1,12 +1,16 @@
 /*
- * The smallest guest that uses a disk as Linux does. It is its own firmware: a few instructions in real mode that ask a virtio disk
- * for a write and for a flush, and halt. See "Legacy Interface" in the specification of virtio 1.1, sections 2.6.2 and 4.1.4.8.
+ * The smallest guest that uses a disk as Linux does. It is its own firmware: a few instructions in real mode
+ * that ask a virtio disk for a write and for a flush, and halt. See "Legacy Interface" in the specification
+ * of virtio 1.1, sections 2.6.2 and 4.1.4.8.
  */
 
 /** The PCI slot of the disk. */
 export const diskSlot = 4;
 
-/** Guest addresses of the status bytes. The guest sets each to 0xff, and the disk sets it to 0 when the request is complete. */
+/**
+ * Guest addresses of the status bytes. The guest sets each to 0xff, and the disk sets it to 0 when the
+ * request is complete.
+ */
 export const statusAt = { write: 0x8100, flush: 0x8104 } as const;
 
 const ioBase = 0xc000;
@@ -28,7 +32,10 @@ function store(address: number, value: number): number[] {
   return [0x66, 0xc7, 0x06, ...littleEndian(address, 2), ...littleEndian(value, 4)];
 }
 
-/** Finds the available ring. It follows the descriptor table, whose size QEMU chooses: mov dx, port; in ax, dx; imul bx, ax, 16 */
+/**
+ * Finds the available ring. It follows the descriptor table, whose size QEMU chooses: mov dx, port; in ax,
+ * dx; imul bx, ax, 16
+ */
 const findRing = [0xba, ...littleEndian(ioBase + 12, 2), 0xed, 0x6b, 0xd8, 16];
 
 /** mov dword [bx + address], value */
@@ -48,9 +55,11 @@ function descriptor(index: number, address: number, length: number, flag: number
 /** Returns the file for QEMU's -bios. */
 export function probeFirmware(): Buffer {
   const code = [
-    ...[writePciConfig(0x10, ioBase + 1), writePciConfig(0x04, 5)], // set the I/O base; enable I/O and bus mastering
+    // set the I/O base; enable I/O and bus mastering
+    ...[writePciConfig(0x10, ioBase + 1), writePciConfig(0x04, 5)],
     ...[out(ioBase + 18, 3, 1), out(ioBase + 4, 1 << 9, 4)], // status ACKNOWLEDGE and DRIVER; feature FLUSH
-    ...[out(ioBase + 8, descriptorsAt >> 12, 4), out(ioBase + 18, 7, 1)], // set the queue address; status DRIVER_OK
+    // set the queue address; status DRIVER_OK
+    ...[out(ioBase + 8, descriptorsAt >> 12, 4), out(ioBase + 18, 7, 1)],
     ...[store(headerAt.write, 1), store(statusAt.write, 0xff)],
     descriptor(0, headerAt.write, 16, flags.next),
     descriptor(1, descriptorsAt, 512, flags.next),

@@ -11,13 +11,22 @@ import { qemuProgram } from '../../../machines/host/qemu-versions.ts';
 import { gateEnvironment, gatePlugin, pluginFolder } from './plugin.ts';
 import { diskSlot, probeFirmware, statusAt } from './probe-guest.ts';
 
-/** The highest version of QEMU's plugin API to try. Each QEMU release accepts a different range: 7.2 needs version 1, and 10.0 needs 4. */
+/**
+ * The highest version of QEMU's plugin API to try. Each QEMU release accepts a different range: 7.2 needs
+ * version 1, and 10.0 needs 4.
+ */
 const newestVersion = 9;
-/** The plugin must delay the test guest's disk flush by `flushMs`: it must still be pending at 9 ms, and be done at 12 ms. */
+/**
+ * The plugin must delay the test guest's disk flush by `flushMs`: it must still be pending at 9 ms, and be
+ * done at 12 ms.
+ */
 const flushMs = 10;
 const lateMs = flushMs + 2;
 const timeoutMs = 60_000;
-/** The libc functions that the plugin must intercept. Its report has a bit mask, `wrappers`, in which it sets bit n once it has intercepted entry n. */
+/**
+ * The libc functions that the plugin must intercept. Its report has a bit mask, `wrappers`, in which it sets
+ * bit n once it has intercepted entry n.
+ */
 const interceptedCalls = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
 
 export interface WorkingPlugin {
@@ -30,8 +39,9 @@ export interface WorkingPlugin {
 type Outcome = Pick<WorkingPlugin, 'delaysFlushes'> | { why: string };
 
 /**
- * Runs a tiny guest in virtual time, and checks that the plugin controls the guest's clock, QEMU's threads and disk flushes.
- * The plugin is called the gate, because it holds the guest at a given time until lab releases it.
+ * Runs a tiny guest in virtual time, and checks that the plugin controls the guest's clock, QEMU's threads
+ * and disk flushes. The plugin is called the gate, because it holds the guest at a given time until lab
+ * releases it.
  * @param folder the folder that contains the plugin; only tests override it
  */
 export async function testClockPlugin(folder?: string): Promise<WorkingPlugin | { why: string }> {
@@ -60,7 +70,8 @@ async function runTestGuest(plugin: string, version: number): Promise<Outcome> {
     await writeFile(join(work, 'firmware'), probeFirmware());
     await writeFile(join(work, 'disk'), Buffer.alloc(4096));
     await once(server.listen(join(work, 'gate')), 'listening');
-    // The plugin also needs LD_PRELOAD. That must not apply to setpriv(1), which `runProgram` starts first, so set it with env(1).
+    // The plugin also needs LD_PRELOAD. That must not apply to setpriv(1), which `runProgram` starts first,
+    // so set it with env(1).
     const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
     whyQemuEnded = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
       ...{ cwd: plugin, timeoutMs, signal: stopQemu.signal },

@@ -24,8 +24,9 @@ export async function changeFileSystem(
 }
 
 /**
- * Returns the debugfs(8) commands for the changes. `write` and `symlink` create names only in the current folder, so each is preceded by a
- * `cd`. Paths must not contain quotes or spaces, which debugfs would interpret.
+ * Returns the debugfs(8) commands for the changes. `write` and `symlink` create names only in the current
+ * folder, so each is preceded by a `cd`. Paths must not contain quotes or spaces, which debugfs would
+ * interpret.
  * @param contents the host folder with the new files; each is named after its index in `changes.files`
  */
 export function editCommands(changes: BoxChanges, contents: string): string[] {
@@ -63,7 +64,10 @@ export function editCommands(changes: BoxChanges, contents: string): string[] {
   return commands;
 }
 
-/** Runs debugfs. It always exits with status 0, so any line on standard error other than its version counts as a failure. */
+/**
+ * Runs debugfs. It always exits with status 0, so any line on standard error other than its version counts as
+ * a failure.
+ */
 export async function debugfs(
   flags: readonly string[],
   disk: string,

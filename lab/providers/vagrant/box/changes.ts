@@ -2,8 +2,8 @@ import { boxUser, rootLabel } from '../../qemu/image-content.ts';
 import { kernelArguments } from '../../qemu/arguments.ts';
 
 /**
- * Vagrant's well-known insecure key, which it uses for the first login and then replaces. The second insecure key that Vagrant
- * 2.4 added is left out, because older versions would not remove it from the machine.
+ * Vagrant's well-known insecure key, which it uses for the first login and then replaces. The second insecure
+ * key that Vagrant 2.4 added is left out, because older versions would not remove it from the machine.
  * @see https://github.com/hashicorp/vagrant/tree/main/keys
  */
 const insecureKey =
@@ -24,9 +24,9 @@ const hostKeyUnit = 'lab-host-key.service';
 const units = '/etc/systemd/system';
 
 /**
- * Returns the changes that let a box boot by itself and let Vagrant log in: a GRUB configuration, a root file system mounted by label, DHCP
- * on eth0, and Vagrant's user with its well-known key and sudo. The image's SSH keys are deleted; each machine creates a host key at its
- * first boot.
+ * Returns the changes that let a box boot by itself and let Vagrant log in: a GRUB configuration, a root file
+ * system mounted by label, DHCP on eth0, and Vagrant's user with its well-known key and sudo. The image's SSH
+ * keys are deleted; each machine creates a host key at its first boot.
  * @param hostName the host name of a machine until Vagrant sets one
  */
 export function boxChanges(hostName: string): BoxChanges {
@@ -73,17 +73,21 @@ export function boxChanges(hostName: string): BoxChanges {
 export const bootLinks = { linux: '/vmlinuz', initrd: '/initrd.img' } as const;
 
 /**
- * Returns a grub.cfg that boots at once, without a menu. Programs write to the last `console=`, the serial port. tty0 is listed first as a
- * fallback, because init cannot start on a machine without any console.
+ * Returns a grub.cfg that boots at once, without a menu. Programs write to the last `console=`, the serial
+ * port. tty0 is listed first as a fallback, because init cannot start on a machine without any console.
  */
 function grubMenu(): string {
-  // Disable AMX, which crashes User-Mode Linux, and address randomisation, which slows down emulated machines.
+  // Disable AMX, which crashes User-Mode Linux, and address randomisation, which slows down emulated
+  // machines.
   const boxArguments = ['clearcpuid=amx_tile', 'norandmaps'];
   const commandLine = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments, ...boxArguments];
   return `linux ${bootLinks.linux} ${commandLine.join(' ')}\ninitrd ${bootLinks.initrd}\nboot\n`;
 }
 
-/** Creates the SSH host key if it is missing or empty; a power cut soon after the first boot can leave an empty file. */
+/**
+ * Creates the SSH host key if it is missing or empty; a power cut soon after the first boot can leave an
+ * empty file.
+ */
 const hostKeyService = `[Unit]
 Description=Host key of this machine
 Before=ssh.service

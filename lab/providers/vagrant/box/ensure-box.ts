@@ -31,7 +31,8 @@ const BoxJson = z.strictObject({
 export type PackedBox = z.infer<typeof BoxJson> & { file: string };
 
 /**
- * Returns the cached Vagrant box of a platform. If there is none, packs the system image, which is built first if needed.
+ * Returns the cached Vagrant box of a platform. If there is none, packs the system image, which is built
+ * first if needed.
  * @throws HostError when space is missing; InterruptedError, after removing partial files
  */
 export async function ensureBox(
@@ -49,7 +50,10 @@ export async function ensureBox(
   return await boxOfImage(image, platform, provider, join(cache, 'boxes'), progress, signal, freeMibIn);
 }
 
-/** Returns the name of a box. It has a hash of the image, the changes to the image, and the version of the packer. */
+/**
+ * Returns the name of a box. It has a hash of the image, the changes to the image, and the version of the
+ * packer.
+ */
 export function boxName(image: Pick<Image, 'id'>, platform: Pick<Platform, 'name'>): string {
   const definition = [packerVersion, image.id, boxChanges(platform.name)];
   return `lab/${platform.name}-${shortHash(JSON.stringify(definition), 8)}`;
@@ -69,7 +73,8 @@ export async function boxOfImage(
   freeMibIn = freeSpaceMib,
 ): Promise<PackedBox> {
   const name = boxName(image, platform);
-  // The hash of the disk format and metadata goes into the cache path but not the box name, which only identifies the guest system.
+  // The hash of the disk format and metadata goes into the cache path but not the box name, which only
+  // identifies the guest system.
   const formatHash = shortHash(JSON.stringify(boxFormat(provider, platform.name, 2 ** 30)), 8);
   const id = `${name.replace('lab/', '')}-${provider}-${formatHash}`;
   await makePrivateFolder(boxes);

@@ -8,19 +8,25 @@ export const boxProviders: readonly BoxProvider[] = ['libvirt', 'virtualbox'];
 export interface BoxFormat {
   /** Name of the disk in the box. */
   disk: string;
-  /** Options for `qemu-img convert`. They compress the disk, since boxes are downloaded, copied and imported. */
+  /**
+   * Options for `qemu-img convert`. They compress the disk, since boxes are downloaded, copied and imported.
+   */
   conversion: readonly string[];
   /** The other files, by name. */
   texts: Readonly<Record<string, string>>;
 }
 
-/** A MAC address from VirtualBox's range. All machines can use it for their NAT NIC, because each has its own NAT network. */
+/**
+ * A MAC address from VirtualBox's range. All machines can use it for their NAT NIC, because each has its own
+ * NAT network.
+ */
 const baseMac = '0800274C4142';
 const vmdk = 'box-disk001.vmdk';
 
 /**
  * @param diskBytes size of the disk as the guest sees it, a multiple of 1 GiB
- * @see https://developer.hashicorp.com/vagrant/docs/boxes/format and https://vagrant-libvirt.github.io/vagrant-libvirt/boxes.html
+ * @see https://developer.hashicorp.com/vagrant/docs/boxes/format and
+ *   https://vagrant-libvirt.github.io/vagrant-libvirt/boxes.html
  */
 export function boxFormat(provider: BoxProvider, machineName: string, diskBytes: number): BoxFormat {
   if (provider === 'libvirt')
@@ -67,7 +73,10 @@ function json(value: unknown): string {
   return `${JSON.stringify(value)}\n`;
 }
 
-/** Returns whether a file looks like a box that lab packed: a tar archive in gzip level 0, with metadata.json first. */
+/**
+ * Returns whether a file looks like a box that lab packed: a tar archive in gzip level 0, with metadata.json
+ * first.
+ */
 export async function isBox(file: string): Promise<boolean> {
   await using handle = await open(file);
   const { buffer, bytesRead } = await handle.read(Buffer.alloc(64), 0, 64, 0);

@@ -1,4 +1,6 @@
-/** The machine that VirtualBox imports from a box. Vagrant then sets its memory and processors, and adds NICs. */
+/**
+ * The machine that VirtualBox imports from a box. Vagrant then sets its memory and processors, and adds NICs.
+ */
 export interface OvfMachine {
   /** Letters, digits and hyphens. */
   name: string;
@@ -12,8 +14,8 @@ export interface OvfMachine {
 const kinds = { processor: 3, memory: 4, nic: 10, disk: 17, otherStorage: 20 } as const;
 
 /**
- * An OVF 1.0 descriptor (DMTF DSP0243) as VirtualBox imports it: one processor, an AHCI controller with the disk, a NIC on NAT.
- * The schema requires the properties of each item in alphabetical order.
+ * An OVF 1.0 descriptor (DMTF DSP0243) as VirtualBox imports it: one processor, an AHCI controller with the
+ * disk, a NIC on NAT. The schema requires the properties of each item in alphabetical order.
  */
 export function ovfDescriptor({ name, disk, diskBytes, memoryMib }: OvfMachine): string {
   const item = (caption: string, properties: Readonly<Record<string, string | number>>): string =>

@@ -53,7 +53,10 @@ export async function packBox(packing: Packing, progress: Progress, signal: Abor
   );
 }
 
-/** Creates a bootable raw disk and returns its size in bytes. The size is rounded up to whole GiB, which vagrant-libvirt requires. */
+/**
+ * Creates a bootable raw disk and returns its size in bytes. The size is rounded up to whole GiB, which
+ * vagrant-libvirt requires.
+ */
 async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal): Promise<number> {
   await runTool(['cp', '--sparse=always', '--reflink=auto', '--', image, partition], { cwd: work, signal });
   const read = (commands: string[]): Promise<void> => debugfs([], partition, commands, { cwd: work, signal });
@@ -76,8 +79,8 @@ async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal)
 }
 
 /**
- * Packs files into a tar archive with a gzip header. The archive is not compressed, because the disk, which is nearly all of it, is
- * compressed already.
+ * Packs files into a tar archive with a gzip header. The archive is not compressed, because the disk, which
+ * is nearly all of it, is compressed already.
  * @returns SHA-256 of the archive
  */
 async function archive(

@@ -4,20 +4,25 @@ export const sectorBytes = 512;
 /** The first partition starts at the usual 1 MiB, which leaves room for GRUB's core.img before it. */
 export const firstSector = 2048;
 
-/** The layout of the master boot record: boot code, disk signature, four partition entries, and the boot signature 0x55AA. */
+/**
+ * The layout of the master boot record: boot code, disk signature, four partition entries, and the boot
+ * signature 0x55AA.
+ */
 const codeBytes = 440;
 const diskSignatureOffset = 440;
 const firstEntryOffset = 446;
 const bootSignatureOffset = 510;
 
-/** The CHS address that means "out of range", so that the LBA fields of the partition entry are used instead. */
+/**
+ * The CHS address that means "out of range", so that the LBA fields of the partition entry are used instead.
+ */
 const noGeometry = [0xfe, 0xff, 0xff] as const;
 const linuxPartitionType = 0x83;
 const bootableFlag = 0x80;
 
 /**
- * Returns the sectors before the first partition: the master boot record with one Linux partition, and GRUB's core behind it, where GRUB's
- * boot sector looks for it (sector 1).
+ * Returns the sectors before the first partition: the master boot record with one Linux partition, and GRUB's
+ * core behind it, where GRUB's boot sector looks for it (sector 1).
  * @param bootSector GRUB's boot.img; its first 440 bytes are used
  * @param core GRUB's core.img
  * @param partitionBytes size of the file system, a multiple of 512

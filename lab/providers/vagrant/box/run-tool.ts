@@ -2,7 +2,10 @@ import { HostError } from '../../../util/errors.ts';
 import { lastLines, runProgram, type ProgramEnd } from '../../../util/programs/run-program.ts';
 
 export interface ToolOptions {
-  /** The working folder. Files are named relative to it, so that a tool cannot mistake a path for an option or a URL. */
+  /**
+   * The working folder. Files are named relative to it, so that a tool cannot mistake a path for an option or
+   * a URL.
+   */
   cwd: string;
   signal: AbortSignal;
   input?: string;
@@ -10,7 +13,8 @@ export interface ToolOptions {
 
 /**
  * Runs one of the tools that make a box.
- * @throws HostError with the end of its output when it is missing, fails or takes longer than 15 minutes; InterruptedError
+ * @throws HostError with the end of its output when it is missing, fails or takes longer than 15 minutes;
+ *   InterruptedError
  */
 export async function runTool(
   [program, ...args]: readonly [program: string, ...args: string[]],

@@ -18,7 +18,10 @@ export async function hasFenceServerIfNeeded(directory: string): Promise<boolean
   return !usesFencing || (await lockPurpose(lock)) !== undefined;
 }
 
-/** Starts the fencing process of a cluster, unless it is already running with this configuration or the cluster needs none. */
+/**
+ * Starts the fencing process of a cluster, unless it is already running with this configuration or the
+ * cluster needs none.
+ */
 export async function startFencing(directory: string, config: FenceConfig): Promise<void> {
   const files = fencingFiles(directory);
   const previous = readOrEmpty(files.config);
@@ -28,7 +31,8 @@ export async function startFencing(directory: string, config: FenceConfig): Prom
   const log = await open(files.log, 'a', 0o600);
   spawnDetached(new URL('../../fence-server/main.ts', import.meta.url), directory, {
     stdio: ['ignore', log.fd, log.fd],
-    // Run it outside the lab's folder, because Windows cannot delete a folder that is the working directory of a process.
+    // Run it outside the lab's folder, because Windows cannot delete a folder that is the working directory
+    // of a process.
     cwd: parse(directory).root,
   })
     .on('error', () => undefined)
@@ -37,7 +41,9 @@ export async function startFencing(directory: string, config: FenceConfig): Prom
   await waitForFenceServer(directory, 'start', () => hasFenceServerIfNeeded(directory));
 }
 
-/** Stops the cluster's fencing process, if any, by deleting its configuration file, and waits for it to exit. */
+/**
+ * Stops the cluster's fencing process, if any, by deleting its configuration file, and waits for it to exit.
+ */
 export async function stopFencing(directory: string): Promise<void> {
   const { config, lock } = fencingFiles(directory);
   await rm(config, { force: true });
@@ -45,8 +51,8 @@ export async function stopFencing(directory: string): Promise<void> {
 }
 
 /**
- * Waits until a node can reach the fencing process on the host. Tests this with the fence agent or, if the agent is not installed,
- * by checking that the fence device exists.
+ * Waits until a node can reach the fencing process on the host. Tests this with the fence agent or, if the
+ * agent is not installed, by checking that the fence device exists.
  */
 export async function untilFencingWorks(
   directory: string,
@@ -82,7 +88,10 @@ export async function lastFencings(directory: string): Promise<Fencing[]> {
   return [...new Map(results.map((each) => [each.node, each])).values()];
 }
 
-/** Returns whether fencing could explain a server being off: the last request to fence it is pending, failed, or left it off. */
+/**
+ * Returns whether fencing could explain a server being off: the last request to fence it is pending, failed,
+ * or left it off.
+ */
 export async function isFencedOff(directory: string, node: string): Promise<boolean> {
   const events = await readFenceEvents(directory);
   const last = events.findLast(({ sighting: event }) => event.kind === 'fencing' && event.target === node);

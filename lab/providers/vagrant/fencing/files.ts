@@ -4,7 +4,10 @@ import { z } from 'zod';
 import { fencingSchema } from '../../../machines/fabric/fencing.ts';
 import { networkEventSchema } from '../../../machines/fabric/network-event.ts';
 
-/** Returns the files through which `lab` and the fencing process of a cluster talk. The folder exists only if the cluster uses fencing. */
+/**
+ * Returns the files through which `lab` and the fencing process of a cluster talk. The folder exists only if
+ * the cluster uses fencing.
+ */
 export function fencingFiles(directory: string) {
   const folder = join(directory, 'fencing');
   return {
@@ -16,7 +19,10 @@ export function fencingFiles(directory: string) {
   };
 }
 
-/** The content of order.json, which configures the fencing process. The process exits when order.json is removed. */
+/**
+ * The content of order.json, which configures the fencing process. The process exits when order.json is
+ * removed.
+ */
 export const FenceConfig = z.strictObject({
   provider: z.enum(['virtualbox', 'libvirt']),
   /** The ids of all machines of the cluster. */
@@ -34,7 +40,10 @@ export const FenceConfig = z.strictObject({
 });
 export type FenceConfig = z.infer<typeof FenceConfig>;
 
-/** One line of events.jsonl. `sighting` is the network event; `result` is set if the event reports a completed power action. */
+/**
+ * One line of events.jsonl. `sighting` is the network event; `result` is set if the event reports a completed
+ * power action.
+ */
 const FenceEvent = z.strictObject({ sighting: networkEventSchema, result: fencingSchema.optional() });
 export type FenceEvent = z.infer<typeof FenceEvent>;
 

@@ -11,8 +11,9 @@ import type { FenceEvent, FenceConfig } from './files.ts';
 type Server = FenceConfig['servers'][number];
 
 /**
- * A shell command that makes the fence device a symlink to this SSH session's terminal, so that the fence agent talks to the
- * host. An old session may end after a new one has begun, so each session removes only its own link.
+ * A shell command that makes the fence device a symlink to this SSH session's terminal, so that the fence
+ * agent talks to the host. An old session may end after a new one has begun, so each session removes only its
+ * own link.
  */
 export const fenceTerminalCommand = [
   'stty raw -echo',
@@ -29,7 +30,9 @@ const maxHypervisorSilenceMs = 120_000;
 export interface FenceServer {
   config: FenceConfig;
   hypervisor: Hypervisor;
-  /** Logs in to a server over SSH, runs `fenceTerminalCommand` there, and returns the stream of that terminal. */
+  /**
+   * Logs in to a server over SSH, runs `fenceTerminalCommand` there, and returns the stream of that terminal.
+   */
   login: (server: Server) => Promise<Duplex>;
   record: (event: FenceEvent) => void;
   log: (line: string) => void;
@@ -38,8 +41,9 @@ export interface FenceServer {
 }
 
 /**
- * Handles requests from the fence agents until all machines are off. The host logs in to each server over the management network,
- * so it needs no listening port, and faults on the cluster's networks cannot block fencing.
+ * Handles requests from the fence agents until all machines are off. The host logs in to each server over the
+ * management network, so it needs no listening port, and faults on the cluster's networks cannot block
+ * fencing.
  */
 export async function serveFencing(server: FenceServer): Promise<void> {
   const { config, hypervisor, login, record, log, retryMs = 1000 } = server;
@@ -52,12 +56,14 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     const before = await hypervisor.state(id);
     const wasOn = hasPower(before);
     if (action === 'status') return { state: wasOn ? 'on' : 'off', atMs: hostClock.nowMs() };
-    // Do not power on a machine that a fault or the user switched off. The qemu provider behaves the same way.
+    // Do not power on a machine that a fault or the user switched off. The qemu provider behaves the same
+    // way.
     if (!wasOn && !fencedOff.has(node)) {
       if (action === 'on') throw new InfrastructureError(`${node} was not switched off by fencing`);
       return { state: 'off', atMs: hostClock.nowMs() };
     }
-    // Power-cycle a paused machine instead: VirtualBox refuses to reset it, and resuming it first would let it run unfenced.
+    // Power-cycle a paused machine instead: VirtualBox refuses to reset it, and resuming it first would let
+    // it run unfenced.
     const isReset = action === 'reboot' && before === 'running';
     if (action !== 'on') {
       await (isReset ? hypervisor.reset(id) : hypervisor.powerOff(id));
@@ -90,7 +96,10 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     terminals.delete(each.node);
     log(`${each.node} is disconnected`);
   };
-  /** When the hypervisor stopped answering. It may just be restarting, so its machines count as running for two more minutes. */
+  /**
+   * When the hypervisor stopped answering. It may just be restarting, so its machines count as running for
+   * two more minutes.
+   */
   let silentSinceMs: number | undefined;
   const allMachinesStopped = async (): Promise<boolean> => {
     try {

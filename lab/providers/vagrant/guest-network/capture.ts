@@ -11,7 +11,10 @@ export interface CaptureRequest {
   expression: string;
   /** Addresses that the node pings once a second during the capture. */
   peers: readonly string[];
-  /** `hex` holds the frame's first bytes. The node saw the frame at `atMs`, and its report reached the host at `arrivedMs`. */
+  /**
+   * `hex` holds the frame's first bytes. The node saw the frame at `atMs`, and its report reached the host at
+   * `arrivedMs`.
+   */
   onFrame: (hex: string, atMs: number, arrivedMs: number) => void;
   /** Called if frames may have been missed. `count` is their number if it is known, and otherwise 1. */
   onMissed: (count: number, why: string) => void;
@@ -27,8 +30,8 @@ const stopWithinMs = 5000;
 const retryEveryMs = 1000;
 
 /**
- * Starts a capture on a NIC of a node, and resolves once it is listening. If the capture ends or the node is down, the gap is reported,
- * and the capture starts again as soon as the node answers.
+ * Starts a capture on a NIC of a node, and resolves once it is listening. If the capture ends or the node is
+ * down, the gap is reported, and the capture starts again as soon as the node answers.
  * @throws HostError if the node has no perl or no tcpdump
  */
 export async function startCapture(request: CaptureRequest): Promise<Capture> {
@@ -112,7 +115,10 @@ async function openStream(
   }
 }
 
-/** Parses a line of capture.pl such as `1700000000.123456789 ffffffffffff...`; returns undefined if the line is not a frame. */
+/**
+ * Parses a line of capture.pl such as `1700000000.123456789 ffffffffffff...`; returns undefined if the line
+ * is not a frame.
+ */
 export function parseFrame(line: string): { guestMs: number; hex: string } | undefined {
   const found = /^(\d+)\.(\d{9}) ((?:[0-9a-f]{2}){14,128})$/.exec(line);
   if (found === null) return undefined;

@@ -10,8 +10,8 @@ interface ReportedFrame {
 }
 
 /**
- * Distinguishes a frame that several captures saw from one that was sent again. A frame is matched with the oldest identical frame that has
- * a timestamp within 100 ms and that this capture has not reported yet.
+ * Distinguishes a frame that several captures saw from one that was sent again. A frame is matched with the
+ * oldest identical frame that has a timestamp within 100 ms and that this capture has not reported yet.
  * @returns a function that returns whether another capture has reported the same frame
  */
 export function duplicateDetector() {

@@ -15,7 +15,10 @@ export function nicsOn(node: Node, network: string): Nic[] {
   return node.nics.filter((nic) => nic.network === network);
 }
 
-/** Returns the MAC addresses of all of a node's NICs on a network. A bond may send from any of these addresses. */
+/**
+ * Returns the MAC addresses of all of a node's NICs on a network. A bond may send from any of these
+ * addresses.
+ */
 export function macsOn({ macOf }: Guests, node: Node, network: string): string[] {
   const macs = nicsOn(node, network).map((nic) => macOf(node.name, nic.name).toLowerCase());
   return [...new Set(macs.filter((mac) => /^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/.test(mac)))];

@@ -15,17 +15,19 @@ import { macsOn, nicsOn, type Guests } from './guests.ts';
 import { awaitAll } from '../../../util/concurrent.ts';
 
 /**
- * Observes the network with captures on the clients, for providers without a fabric (lab's virtual switch). The captures see the
- * clients' own traffic and all broadcasts, before rules for incoming frames apply. Unlike the fabric, they miss:
+ * Observes the network with captures on the clients, for providers without a fabric (lab's virtual switch).
+ * The captures see the clients' own traffic and all broadcasts, before rules for incoming frames apply.
+ * Unlike the fabric, they miss:
  *
  * - frames from one server to another;
- * - frames that a server's rules drop on their way out, that are lost on an unplugged cable, or that have no receiver;
+ * - frames that a server's rules drop on their way out, that are lost on an unplugged cable, or that have no
+ *   receiver;
  * - frames that only a client that is down would have seen;
  * - frames from a MAC address that belongs to no NIC, e.g. from a virtual machine inside a node.
  *
- * While capturing, every client pings every other node once a second on each of its networks, so that a node is silent only if it is
- * unreachable. A frame gets its timestamp from the client that saw it (see Machine.wallClock).
- * A frame that several clients saw is reported only once.
+ * While capturing, every client pings every other node once a second on each of its networks, so that a node
+ * is silent only if it is unreachable. A frame gets its timestamp from the client that saw it (see
+ * Machine.wallClock). A frame that several clients saw is reported only once.
  */
 export function guestObserver(
   guests: Guests,
@@ -115,7 +117,8 @@ function requestsFor(
           watch(node, network, bytes, 0, bytes.length, atMs);
         },
         onMissed: (count: number, reason: string) => {
-          // A powered-off client does not count as a gap: it receives nothing, and another client still sees the broadcasts.
+          // A powered-off client does not count as a gap: it receives nothing, and another client still sees
+          // the broadcasts.
           if (isOff(client.name) && listeners.some(({ name }) => !isOff(name))) return;
           report({ kind: 'missed', atMs: labClock.nowMs(), count, reason });
         },

@@ -16,7 +16,10 @@ import type { Node } from '../../../machines/topology.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
 import { groupBy } from '../../../util/group-by.ts';
 
-/** Time limit for adding or removing a rule. Emulated guests are slow, and a removal waits up to 5 s for delayed frames to leave. */
+/**
+ * Time limit for adding or removing a rule. Emulated guests are slow, and a removal waits up to 5 s for
+ * delayed frames to leave.
+ */
 const changeTimeoutMs = 60_000;
 /** Time limit for listing the rules, and for each retry of a removal. */
 const shortTimeoutMs = 10_000;
@@ -29,7 +32,10 @@ const maxBytesPerSecond = 1_250_000_000;
 
 const program = (): string => guestProgram(new URL('rules.pl', import.meta.url));
 
-/** Makes a new machine apply its rules again at every boot, after its NICs have their names and before its cluster starts. */
+/**
+ * Makes a new machine apply its rules again at every boot, after its NICs have their names and before its
+ * cluster starts.
+ */
 export async function keepRulesOverReboots(machine: Machine, signal: AbortSignal): Promise<void> {
   const [file, unit] = ['/usr/local/lib/lab/network-rules.pl', 'lab-network-rules.service'];
   const lines = [
@@ -51,8 +57,8 @@ export async function keepRulesOverReboots(machine: Machine, signal: AbortSignal
  * - A rule matches every frame from the sender's MAC addresses, including ARP and broadcasts.
  * - A virtual machine inside the sender has its own MAC address, so only a rule without `from` affects it.
  * - `rules()` skips nodes that do not answer.
- * - Rules survive a reboot. If a node misses a removal, e.g. because it is down, the removal is retried until `closed` fires.
- *   After a HostError from any node, nothing is retried.
+ * - Rules survive a reboot. If a node misses a removal, e.g. because it is down, the removal is retried until
+ *   `closed` fires. After a HostError from any node, nothing is retried.
  */
 export function guestRules(
   guests: Guests,
@@ -80,7 +86,10 @@ export function guestRules(
     for (const [n, { name }] of nodes.entries()) if (answers[n]?.status === 'rejected') onNoAnswer?.(name);
     return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value.stdout] : []));
   };
-  /** Where this process installed each rule, so that removing it does not have to contact other nodes, which may hang. */
+  /**
+   * Where this process installed each rule, so that removing it does not have to contact other nodes, which
+   * may hang.
+   */
   const nodesByRule = new Map<string, readonly Node[]>();
   const removeRule = async (id: string): Promise<boolean> => {
     if (!/^r[0-9a-f]{1,32}$/.test(id)) return false;
@@ -127,7 +136,10 @@ function failuresOf(answers: readonly PromiseSettledResult<unknown>[]): unknown[
   return answers.flatMap((answer): unknown[] => (answer.status === 'rejected' ? [answer.reason] : []));
 }
 
-/** @throws UsageError that names what is wrong with the rule; HostError when the sender's addresses are not known */
+/**
+ * @throws UsageError that names what is wrong with the rule; HostError when the sender's addresses are not
+ *   known
+ */
 function validateRule(
   guests: Guests,
   given: NetworkRule,
@@ -169,7 +181,10 @@ function validateRule(
   return { rule, sender, receivers };
 }
 
-/** Returns the arguments for `add` of rules.pl. Each sender has a fixed number for its traffic class; 0 means any sender. */
+/**
+ * Returns the arguments for `add` of rules.pl. Each sender has a fixed number for its traffic class; 0 means
+ * any sender.
+ */
 function ruleArguments(
   guests: Guests,
   id: string,
@@ -196,7 +211,9 @@ function ruleArguments(
   return Object.entries(args).map(([key, value]) => `${key}=${value}`);
 }
 
-/** Returns the two parameters of an effect, in parts per million (loss), microseconds (delay) or bytes (rate). */
+/**
+ * Returns the two parameters of an effect, in parts per million (loss), microseconds (delay) or bytes (rate).
+ */
 function effectParameters(effect: NetworkRule['effect']): [number, number] {
   switch (effect.kind) {
     case 'drop':

@@ -34,7 +34,10 @@ export function diskDefinitions(disks: readonly LoopDisk[]): string[] {
   ];
 }
 
-/** Replaces the disks' paths and sizes in a script with {{placeholders}}, which the lines from `diskDefinitions` fill in. */
+/**
+ * Replaces the disks' paths and sizes in a script with {{placeholders}}, which the lines from
+ * `diskDefinitions` fill in.
+ */
 export function withDiskPlaceholders(script: string, disks: readonly LoopDisk[]): string {
   return disks.reduce(
     (text, { device, file, sizeMib }) =>
@@ -55,8 +58,8 @@ export function withDiskPlaceholders(script: string, disks: readonly LoopDisk[])
 const smallestDiskMib = 8;
 
 /**
- * Gives the servers a disk for each loop device of the plan, and changes the plan to use it. Device names differ between
- * hypervisors, so a udev rule recognises each disk by its size and gives it a fixed name.
+ * Gives the servers a disk for each loop device of the plan, and changes the plan to use it. Device names
+ * differ between hypervisors, so a udev rule recognises each disk by its size and gives it a fixed name.
  * @throws UsageError if the plan has no such loop devices
  */
 export function withRealDisks(plan: Plan, topology: Topology): { plan: Plan; topology: Topology } {

@@ -10,7 +10,10 @@ const suspended = '/run/cluster-suspended';
 /** Mounts, resource scripts and loop devices use these, and not every box has them. */
 const basicPackages = ['dmsetup', 'net-tools', 'netbase', 'perl', 'psmisc'];
 
-/** Adds the steps that let a cluster boot without `lab`, and drops those that are only needed for measurements. */
+/**
+ * Adds the steps that let a cluster boot without `lab`, and drops those that are only needed for
+ * measurements.
+ */
 export function withLifeCycle(plan: Plan, targets: FaultTargets | undefined): Plan {
   if (targets === undefined) return plan;
   const servers = namesOf(plan, 'server');
@@ -31,7 +34,9 @@ export function withLifeCycle(plan: Plan, targets: FaultTargets | undefined): Pl
   return { ...plan, sections };
 }
 
-/** Returns the shell functions that run on a provisioned cluster before a suspend, and after a resume or boot. */
+/**
+ * Returns the shell functions that run on a provisioned cluster before a suspend, and after a resume or boot.
+ */
 export function hooksOf(plan: Plan, targets: FaultTargets | undefined): Stage[] {
   if (targets === undefined) return [];
   const { clusterService, clientReturns: remount } = targets;
@@ -57,7 +62,10 @@ export function hooksOf(plan: Plan, targets: FaultTargets | undefined): Stage[] 
   ];
 }
 
-/** Enables chrony at boot, since packed boxes do not. Otherwise a machine that joins later would find no time server. */
+/**
+ * Enables chrony at boot, since packed boxes do not. Otherwise a machine that joins later would find no time
+ * server.
+ */
 function withClockAtBoot(step: PlanStep): PlanStep[] {
   const installsChrony = step.kind === 'packages' && step.packages.includes('chrony');
   return installsChrony

@@ -16,7 +16,8 @@ import { numberingSchemeOf } from './variables.ts';
 /** Returns the definitions of all machines, inside `Vagrant.configure`. */
 export function machineDefinitions(request: VagrantfileRequest): string[] {
   const { topology, provider, lab } = request;
-  // If the clients are numbered regularly (sv01 at .11, sv02 at .12), a Ruby loop defines them. Otherwise each is written out.
+  // If the clients are numbered regularly (sv01 at .11, sv02 at .12), a Ruby loop defines them. Otherwise
+  // each is written out.
   const scheme = numberingSchemeOf(topology);
   const { rubyVarName, devices } = dialects[provider];
   const nicOf = (node: Node, nic: Nic): string => {

@@ -13,7 +13,10 @@ const headings = {
   client: '# Stages of the clients. The helpers are in common.sh.',
 };
 
-/** Returns the shell scripts by file name: one for each role, and one with the helpers and the stages that span roles. */
+/**
+ * Returns the shell scripts by file name: one for each role, and one with the helpers and the stages that
+ * span roles.
+ */
 export function scriptsOf(stages: readonly Stage[], nodes: Nodes): Record<string, string> {
   const script = (role: keyof typeof headings, helpers: readonly string[] = []): string => {
     const machines = nodes.filter((node) => role === 'common' || node.role === role);
@@ -36,8 +39,8 @@ function roleOf({ steps }: Stage, nodes: Nodes): keyof typeof headings {
 }
 
 /**
- * Commands that run under a condition; an empty condition is always met. Only the first line of a multi-line command is indented, so that
- * here-documents stay intact.
+ * Commands that run under a condition; an empty condition is always met. Only the first line of a multi-line
+ * command is indented, so that here-documents stay intact.
  */
 interface Branch {
   condition: string;
@@ -65,7 +68,8 @@ function branchesOf(step: PlanStep, machines: Nodes): Branch[] {
     commands: [...commands],
   });
   const commands = [...(step.why === undefined ? [] : hashComment(step.why, 130)), ...commandsOf(step)];
-  // A machine that replaces a destroyed one skips single-server steps by default, since they create the cluster and its data.
+  // A machine that replaces a destroyed one skips single-server steps by default, since they create the
+  // cluster and its data.
   const onReplacement = step.onReplacement ?? (isForOneServer(step, machines) ? [] : undefined);
   if (onReplacement === undefined || (step.kind === 'run' && onReplacement.join() === step.commands.join()))
     return [branch(commands)];
@@ -81,8 +85,9 @@ function isForOneServer({ kind, nodes }: PlanStep, machines: Nodes): boolean {
 }
 
 /**
- * Returns the shell condition that selects the machines of a step. Clients that the user adds later must behave like the plan's last
- * client. So if a step runs on several machines, including that client, the condition says "on all except …".
+ * Returns the shell condition that selects the machines of a step. Clients that the user adds later must
+ * behave like the plan's last client. So if a step runs on several machines, including that client, the
+ * condition says "on all except …".
  */
 function machineCondition({ nodes }: PlanStep, machines: Nodes): string[] {
   const others = machines.map(({ name }) => name).filter((name) => !nodes.includes(name));

@@ -3,7 +3,10 @@ import type { Plan } from '../../../stack/plans/plan.ts';
 import { UsageError, inQuotes } from '../../../util/errors.ts';
 import type { VagrantfileRequest } from '../request.ts';
 
-/** A setting of a standalone Vagrantfile, e.g. `client_prefix`, which users set with `--client-prefix` or `LAB_CLIENT_PREFIX`. */
+/**
+ * A setting of a standalone Vagrantfile, e.g. `client_prefix`, which users set with `--client-prefix` or
+ * `LAB_CLIENT_PREFIX`.
+ */
 export interface Variable {
   name: string;
   value: string;
@@ -13,7 +16,10 @@ export interface Variable {
   expected: string;
 }
 
-/** Describes a cluster whose names and addresses follow the usual pattern, so that they can be found and replaced in any script. */
+/**
+ * Describes a cluster whose names and addresses follow the usual pattern, so that they can be found and
+ * replaced in any script.
+ */
 export interface Scheme {
   /** The first three octets of the clients' network, e.g. 192.168.33. */
   network: string;
@@ -23,7 +29,10 @@ export interface Scheme {
 const octet = '(25[0-5]|(2[0-4]|1\\d|[1-9])?\\d)';
 const hostName = '[a-z]([a-z0-9-]{0,28}[a-z0-9])?';
 
-/** Returns undefined unless clients are numbered from 01 with addresses from .11, and the names of both servers end in a digit. */
+/**
+ * Returns undefined unless clients are numbered from 01 with addresses from .11, and the names of both
+ * servers end in a digit.
+ */
 export function numberingSchemeOf(topology: Topology): Scheme | undefined {
   const clients = clientsOf(topology);
   const servers = serversOf(topology);
@@ -52,7 +61,8 @@ export function variablesOf(
   chosen: Readonly<Record<string, string | undefined>>,
 ): Variable[] {
   const largest = (key: 'memoryMib' | 'cpus'): number => Math.max(...topology.nodes.map((node) => node[key]));
-  // VirtualBox allows host-only networks only in 192.168.56.0/21, unless /etc/vbox/networks.conf names others.
+  // VirtualBox allows host-only networks only in 192.168.56.0/21, unless /etc/vbox/networks.conf names
+  // others.
   const range = provider === 'virtualbox' && chosen['host_access'] === 'on' ? '192.168.56' : undefined;
   const variables = [
     variable(
@@ -81,7 +91,8 @@ function layoutVariables(topology: Topology, plan: Plan, range: string | undefin
   const scheme = numberingSchemeOf(topology);
   if (scheme === undefined) return [];
   const clients = clientsOf(topology).map(({ name }) => name);
-  // Additional clients are copies of the last client. That is impossible if a step is for that client alone, e.g. to set up its LUN.
+  // Additional clients are copies of the last client. That is impossible if a step is for that client alone,
+  // e.g. to set up its LUN.
   const canAddClients = plan.sections.every(({ steps }) =>
     steps.every(({ nodes }) => nodes.join() !== clients.at(-1)),
   );

@@ -8,7 +8,10 @@ export const causes = {
   alone: 'a server booted alone and served its old data',
 };
 
-/** Two servers without any safeguard, or with all of them. A standby needs 15 s to take over without its replica. */
+/**
+ * Two servers without any safeguard, or with all of them. A standby needs 15 s to take over without its
+ * replica.
+ */
 export function simulated(steps: readonly Step[], { isSafe = false } = {}): Outcome {
   const both: Role[] = ['active', 'standby'];
   const [down, behind] = [new Set<Role>(), new Set<Role>()];

@@ -174,7 +174,8 @@ describe('a night that was run in shards', () => {
         );
       };
       await judged('a', 'night-1');
-      // The machines have changed places: what ran on the fast one has no history there, and is not called faster.
+      // The machines have changed places: what ran on the fast one has no history there, and is not called
+      // faster.
       expect(await judged('b', 'night-2')).to.deep.equal({
         'a/hard-halt': 'first-night',
         'a/link-cut': 'first-night',

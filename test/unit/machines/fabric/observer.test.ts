@@ -22,7 +22,9 @@ describe("the fabric's observers", () => {
 
   const without = ({ atMs: _, ...rest }: NetworkEvent): object => rest;
 
-  /** What an observer sees of frames from a and then from b. A gratuitous ARP from c says that all is seen. */
+  /**
+   * What an observer sees of frames from a and then from b. A gratuitous ARP from c says that all is seen.
+   */
   async function seenOf(
     filter: NetworkEventFilter,
     fromA: Buffer[],

@@ -43,7 +43,8 @@ describe("the fabric's process", () => {
     const config = exampleConfig(directory);
     const [{ pid }, same] = await Promise.all([startFabric(config), startFabric(config)]);
     expect(same.pid).to.equal(pid);
-    // On a busy host, the process that lost may start so late that it would replace the one that is killed below.
+    // On a busy host, the process that lost may start so late that it would replace the one that is killed
+    // below.
     const alone = async () => {
       const { stdout } = await execa('pgrep', ['-f', join(directory, 'fabric.json')]);
       return stdout === String(pid)

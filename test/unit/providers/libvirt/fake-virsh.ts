@@ -13,7 +13,10 @@ interface FakeDomain {
 
 const queries = ['domstate', 'dumpxml', 'snapshot-list', 'version'];
 
-/** Answers virsh commands from memory, in the words of virsh 9.0.0. Each domain has eth2 and eth1 of its node, in this order. */
+/**
+ * Answers virsh commands from memory, in the words of virsh 9.0.0. Each domain has eth2 and eth1 of its node,
+ * in this order.
+ */
 export class FakeVirsh {
   readonly domains = new Map(
     ['nfs01', 'nfs02'].map((id): [string, FakeDomain] => [

@@ -11,7 +11,10 @@ import { testClockPlugin } from '../../../../lab/providers/qemu/virtual-time/pro
 import { hasHostWork } from '../../../../lab/util/time/lab-clock.ts';
 import { inFolder } from '../../cli/run-lab.ts';
 
-/** Builds the plugin in a folder with an awkward name, after changes of one source file, and tests it with this host's QEMU. */
+/**
+ * Builds the plugin in a folder with an awkward name, after changes of one source file, and tests it with
+ * this host's QEMU.
+ */
 const provenWith = (file = 'gate.c', from = '', to = '', ...more: (readonly [string, string])[]) =>
   inFolder(async (parent) => {
     const folder = join(parent, 'my lab: тест, $LIB');

@@ -28,7 +28,10 @@ function checkSyntax(script: string): void {
   execFileSync('sh', ['-n'], { input: script, stdio: ['pipe', 'pipe', 'pipe'] });
 }
 
-/** The words of a script's commands as a shell sees them, with every command replaced by one that prints its words. */
+/**
+ * The words of a script's commands as a shell sees them, with every command replaced by one that prints its
+ * words.
+ */
 function wordsOf(line: string): string[] {
   const output = execFileSync('sh', [
     '-c',

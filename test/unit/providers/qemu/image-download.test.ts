@@ -11,7 +11,9 @@ import { HostError } from '../../../../lab/util/errors.ts';
 import type { Progress } from '../../../../lab/util/progress.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
-/** What a server on the loopback interface was asked for, and what the host and the user could see meanwhile. */
+/**
+ * What a server on the loopback interface was asked for, and what the host and the user could see meanwhile.
+ */
 interface Attempt {
   requests: IncomingMessage[];
   /** Arguments of all processes at the time of the first request. */

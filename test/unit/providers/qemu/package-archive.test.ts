@@ -20,7 +20,9 @@ interface Case {
   repositories?: [string, string][];
   /** What apt-config knows. */
   settings?: Record<string, string>;
-  /** What apt-helper finds out about any address: from the proxies of single hosts, or from Proxy-Auto-Detect. */
+  /**
+   * What apt-helper finds out about any address: from the proxies of single hosts, or from Proxy-Auto-Detect.
+   */
   detected?: string;
 }
 
@@ -38,7 +40,9 @@ function archiveOf(
   });
 }
 
-/** Without `signed-by`, apt finds no key on a host that has neither gpg nor Debian's keys in trusted.gpg.d. */
+/**
+ * Without `signed-by`, apt finds no key on a host that has neither gpg nor Debian's keys in trusted.gpg.d.
+ */
 const signedPublicSources = [
   `deb ${keyring} http://deb.debian.org/debian trixie main`,
   `deb ${keyring} http://deb.debian.org/debian trixie-updates main`,

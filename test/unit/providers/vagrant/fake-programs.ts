@@ -33,8 +33,8 @@ const everyday = [
 ];
 
 /**
- * Runs the work with the programs in front, and with state, cache and runtime folders that are the test's alone. With
- * `alone`, no program can be found beside the scripts and what scripts are made of.
+ * Runs the work with the programs in front, and with state, cache and runtime folders that are the test's
+ * alone. With `alone`, no program can be found beside the scripts and what scripts are made of.
  */
 export async function withPrograms(
   work: (programs: FakePrograms) => Promise<void>,

@@ -8,8 +8,8 @@ export interface RubyReading {
 }
 
 /**
- * Reads Ruby that uses double-quoted literals, `<<~'LABEL'` here-documents and comments and no other quoting; an independent
- * reading of what lab/providers/vagrantfile/ruby.ts writes.
+ * Reads Ruby that uses double-quoted literals, `<<~'LABEL'` here-documents and comments and no other quoting;
+ * an independent reading of what lab/providers/vagrantfile/ruby.ts writes.
  * @throws Error for a literal in which code could run, or that does not end on its line
  */
 export function readRuby(source: string): RubyReading {

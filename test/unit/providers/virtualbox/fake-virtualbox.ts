@@ -31,7 +31,10 @@ export interface FakeVirtualBox {
   /** By how much a command moves the clock of the test, `nowMs`. */
   delayMs: (args: readonly string[]) => number;
   nowMs: number;
-  /** The words with which the process of a machine ends that is started standing still; undefined when it lives. */
+  /**
+   * The words with which the process of a machine ends that is started standing still; undefined when it
+   * lives.
+   */
   diesAtStart: (id: string) => string | undefined;
 }
 

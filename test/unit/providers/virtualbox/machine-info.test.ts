@@ -8,7 +8,10 @@ import {
 } from '../../../../lab/providers/virtualbox/machine-info.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
-/** Parts of what VBoxManage 7.2.22 printed, line for line: of a machine whose owner chose a treacherous description. */
+/**
+ * Parts of what VBoxManage 7.2.22 printed, line for line: of a machine whose owner chose a treacherous
+ * description.
+ */
 const recorded = String.raw`name="a"
 encryption="disabled"
 groups="/"

@@ -8,7 +8,10 @@ import { escapeMarkdown } from '../../../../reports/shared/markdown.ts';
 import { exampleNight, hostile, nightReport, poisonedNight } from '../../../fixtures/night.ts';
 import { expectGolden } from '../../../golden.ts';
 
-/** Reads RFC 4180. @throws Error for a quote inside a field without quotes, a bare line break, rows of different lengths */
+/**
+ * Reads RFC 4180.
+ * @throws Error for a quote inside a field without quotes, a bare line break, rows of different lengths
+ */
 function readCsv(text: string): string[][] {
   const rows: string[][] = [[]];
   const token = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n|$)/gy;

@@ -12,7 +12,9 @@ interface Node {
   text: string;
 }
 
-/** What a schema allows in an element: its attributes, those that have to be there, and its children in order. */
+/**
+ * What a schema allows in an element: its attributes, those that have to be there, and its children in order.
+ */
 interface Allowed {
   required: readonly string[];
   optional: readonly string[];
@@ -23,8 +25,8 @@ interface Allowed {
 
 const time = /^\d+(?:\.\d*)?$/;
 /**
- * What junit-4.xsd (the strictest) to junit-10.xsd of Jenkins' xunit plugin have in common. GitLab's parser takes the elements of
- * a case that are in it, and wants every pair of classname and name once in a report.
+ * What junit-4.xsd (the strictest) to junit-10.xsd of Jenkins' xunit plugin have in common. GitLab's parser
+ * takes the elements of a case that are in it, and wants every pair of classname and name once in a report.
  */
 const schema: Readonly<Record<string, Allowed>> = {
   testsuites: {

@@ -23,7 +23,10 @@ import { expectGolden } from '../../../golden.ts';
 
 const layout = { colour: false, width: 100 };
 
-/** The parts of each outage follow each other from its first moment to its last, and each lies within its claim. */
+/**
+ * The parts of each outage follow each other from its first moment to its last, and each lies within its
+ * claim.
+ */
 function expectExactCover(record: RunRecord): void {
   for (const { divided, startMs, endMs } of outagesOf(record)) {
     const { parts } = divided;
@@ -40,7 +43,10 @@ function expectExactCover(record: RunRecord): void {
   }
 }
 
-/** Each phase has the name that the list of causes gives to its time, and the page and the CSV file show those phases. */
+/**
+ * Each phase has the name that the list of causes gives to its time, and the page and the CSV file show those
+ * phases.
+ */
 function expectSamePhases(record: RunRecord, html: string): void {
   for (const { phases, stalls, worst, stallSeconds } of record.windows) {
     expect(sum(phases.map(({ seconds }) => seconds ?? 0))).to.be.closeTo(stallSeconds ?? 0, 1e-6);
@@ -70,7 +76,10 @@ function expectSamePhases(record: RunRecord, html: string): void {
   expect(withPhases(record).windows, 'explained twice').to.deep.equal(record.windows);
 }
 
-/** The summary and the story name the causes in the list, and admit its gaps. No phase calls the time of a cause unexplained. */
+/**
+ * The summary and the story name the causes in the list, and admit its gaps. No phase calls the time of a
+ * cause unexplained.
+ */
 function expectSameCauses(record: RunRecord): void {
   const main = mainOutage(record);
   if (main === undefined || main.isClean) return;

@@ -24,7 +24,8 @@ const entities: Record<string, string> = {
 
 /**
  * Reads a page. Stricter than a browser: what a browser would forgive is an error here.
- * @throws Error for an element that is not closed in order, an attribute without quotes, a bare `<` or an unknown entity
+ * @throws Error for an element that is not closed in order, an attribute without quotes, a bare `<` or an
+ *   unknown entity
  */
 export function readPage(html: string): Page {
   const page: Page = { tags: [], text: '', scripts: [] };

@@ -34,7 +34,10 @@ async function letGo(child: ChildProcess): Promise<string[]> {
   return said.trim().split('\n');
 }
 
-/** A process whose files end there: what it writes beyond fails with EFBIG, in the middle of a file, as on a full disk with ENOSPC. */
+/**
+ * A process whose files end there: what it writes beyond fails with EFBIG, in the middle of a file, as on a
+ * full disk with ENOSPC.
+ */
 function fileLimit(bytes: number): string[] {
   return ['prlimit', `--fsize=${bytes}`];
 }

@@ -41,7 +41,10 @@ describe('the HTTP writer program', () => {
     return writer;
   }
 
-  /** Waits for the first operations. Each has a connection of its own, so they may end, and even arrive, in another order. */
+  /**
+   * Waits for the first operations. Each has a connection of its own, so they may end, and even arrive, in
+   * another order.
+   */
   async function firstOf(writer: WriterProcess, count: number): Promise<WriterProcess['samples']> {
     const first = (): WriterProcess['samples'] => writer.samples.filter(({ sequence }) => sequence < count);
     await eventually(`the first ${count} operations`, () => first().length === count);

@@ -9,7 +9,10 @@ import { fakeLab, type FakeLab } from '../../../fakes/lab.ts';
 const workload = { kind: 'nfs-append' as const, directory: "/mnt/it's here", intervalMs: 100 };
 const never = new AbortController().signal;
 
-/** Says a line of a program whose deed began and ended now, as the clients' clocks have it that were never read. */
+/**
+ * Says a line of a program whose deed began and ended now, as the clients' clocks have it that were never
+ * read.
+ */
 function say(fake: FakeLab, node: string, what: string, result: string): void {
   const now = hostClock.nowMs().toFixed(3);
   fake.machine(node).say('perl', `${what} ${now} ${now} ${result}`);
@@ -44,7 +47,8 @@ describe('a lock that is watched', () => {
     const restore = setLabClock({
       nowMs: () => nowMs,
       after: (ms, callback) => {
-        // Only the short pauses between polls pass. The client asks again every 5 s, so it gets the lock after 95 s at most.
+        // Only the short pauses between polls pass. The client asks again every 5 s, so it gets the lock
+        // after 95 s at most.
         if (ms > 1000) return () => undefined;
         const timer = setImmediate(() => {
           nowMs += ms;

@@ -4,7 +4,10 @@ import { execa } from 'execa';
 
 const loop = readFileSync(new URL('../../../../lab/run/writers/write-loop.pl', import.meta.url), 'utf8');
 
-/** Runs the loop on a clock of its own, with a write every second. Write 1 hangs. Returns when the writes 2 and 3 were due. */
+/**
+ * Runs the loop on a clock of its own, with a write every second. Write 1 hangs. Returns when the writes 2
+ * and 3 were due.
+ */
 async function dueAfterStallOf(seconds: number): Promise<number[]> {
   const surroundings = `
     my ($first, $begin, $interval, $lifetime, $file, $clock) = (0, 0, 1000, 3600, undef, 0);

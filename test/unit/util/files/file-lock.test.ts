@@ -12,7 +12,10 @@ import { failureOf } from '../../../fakes/failure.ts';
 
 const source = pathToFileURL(join(import.meta.dirname, '../../../../lab/util/files/file-lock.ts')).href;
 
-/** Another process that takes the lock, tells `held` or what kept it from doing so, and keeps it until it is killed. */
+/**
+ * Another process that takes the lock, tells `held` or what kept it from doing so, and keeps it until it is
+ * killed.
+ */
 function startHolder(file: string, inside: readonly string[] = []): ChildProcess {
   const program = `
     const { holdLock } = await import(${JSON.stringify(source)});

@@ -8,7 +8,10 @@ import {
   studentHigher,
 } from '../../../../../lab/campaigns/nightly/regressions/small-samples.ts';
 
-/** Two samples without equal values of which the first has this U: so many of its values lie below values of the second. */
+/**
+ * Two samples without equal values of which the first has this U: so many of its values lie below values of
+ * the second.
+ */
 function withU(first: number, second: number, u: number): [number[], number[]] {
   const below = Array.from({ length: second }, (_, i) => i + 1);
   let left = first * second - u;
@@ -45,7 +48,8 @@ describe('the rank test', () => {
   });
 
   it('gives equal values their middle rank', () => {
-    // Of the 6 choices of 2 among 1, 2, 2, 3 one has the sum of 2 and 3 with middle ranks 2.5 and 4, and one more the same.
+    // Of the 6 choices of 2 among 1, 2, 2, 3 one has the sum of 2 and 3 with middle ranks 2.5 and 4, and one
+    // more the same.
     expect(rankTest([2, 3], [1, 2]).higher).to.be.closeTo(2 / 6, 1e-12);
     expect(rankTest([7, 7, 7], [7, 7]).higher).to.equal(1);
   });

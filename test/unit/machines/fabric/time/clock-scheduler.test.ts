@@ -113,7 +113,8 @@ describe('the clock scheduler of virtual time', () => {
       for (let turns = 0; turns < turnsBetween; turns++) await turn();
       const beforeMs = scheduler.clock.nowMs();
       const passed = clockUsers.until((beforeMs + 1) * 1e6, scheduler);
-      // The first turn may have polled too early, the second reads the end of a socket, and its close is reported after that.
+      // The first turn may have polled too early, the second reads the end of a socket, and its close is
+      // reported after that.
       for (let turns = 0; turns < 3; turns++) await turn();
       expect(scheduler.clock.nowMs(), `${turnsBetween} turns between them`).to.equal(beforeMs);
       await passed;

@@ -20,7 +20,9 @@ export interface Got {
   text: string;
 }
 
-/** Speaks for gate.c: a guest that does nothing by itself but to wake up at these times, or is always busy. */
+/**
+ * Speaks for gate.c: a guest that does nothing by itself but to wake up at these times, or is always busy.
+ */
 export function pretendMachine(
   socket: Socket,
   { startNs = 0, wakesNs = [] as number[], isBusy = false, onRun = () => undefined } = {},

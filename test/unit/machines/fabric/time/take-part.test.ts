@@ -83,7 +83,8 @@ describe('a process that takes part in virtual time', () => {
             resolve();
             return new Promise(() => undefined);
           }
-          // A report of a frame wakes the process. The rest of the round and its end come while it reads that.
+          // A report of a frame wakes the process. The rest of the round and its end come while it reads
+          // that.
           control.far.write('frame');
           await once(control.near, 'data');
           guest.far.write('output');

@@ -23,7 +23,10 @@ const until = (what: string, holds: () => boolean | Promise<boolean>) =>
     everyMs: 20,
   });
 
-/** Starts the real program for nfs01, which has a login, and nfs02. `virsh` keeps the state of all machines in one file. */
+/**
+ * Starts the real program for nfs01, which has a login, and nfs02. `virsh` keeps the state of all machines in
+ * one file.
+ */
 const withFencing = (
   work: (rig: {
     directory: string;

@@ -10,7 +10,9 @@ const mib = 1024 * 1024;
 const allocatedMib = (path: string) => Math.floor((statSync(path).blocks * 512) / mib);
 
 describe('the space that a plan reserves on the root file system', () => {
-  /** Runs the step in a folder that stands for /var/log, with a loop device of 8 MiB and so much free space. */
+  /**
+   * Runs the step in a folder that stands for /var/log, with a loop device of 8 MiB and so much free space.
+   */
   function reserve(folder: string, freeMib: number, kept: string[]): string {
     const disk = join(folder, 'disk.img');
     writeFileSync(disk, 'data');
