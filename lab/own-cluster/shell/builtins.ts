@@ -14,49 +14,44 @@ export function assign({ name, value, append, index }: Assignment, state: State)
   }
 }
 
+/** The commands that set or remove the variables that their arguments name. */
+const variableSetters = ['read', 'unset', 'getopts', 'mapfile', 'readarray', 'let'];
+
 /** Applies what a command of the shell itself does to the variables and to the flow of the script. */
 export function applyBuiltin(command: ShellCommand, state: State): void {
-  const { variables, jumps } = state;
+  if (command.program === 'shift') shiftArguments(command, state);
+  forgetVariables(command, state);
+  applyJump(command, state);
+}
+
+function shiftArguments(shift: ShellCommand, { variables, jumps }: State): void {
+  const count = Number(argumentsOf(shift)[0] ?? 1);
+  const rest = variables.get('@')?.slice(count);
+  if (rest === undefined || Number.isNaN(count) || jumps.size > 0) variables.delete('@');
+  else variables.set('@', rest);
+}
+
+/** Forgets the variables to which a command gives a value that the script does not show. */
+function forgetVariables(command: ShellCommand, { variables }: State): void {
   const { program } = command;
   const given = argumentsOf(command);
-  switch (program) {
-    case 'read':
-    case 'unset':
-    case 'getopts':
-    case 'mapfile':
-    case 'readarray':
-    case 'let':
-      for (const word of given) variables.delete(word.replace(/\W.*/, ''));
-      break;
-    case 'printf':
-      if (given[0] === '-v') variables.delete(given[1] ?? '');
-      break;
-    case 'source':
-    case '.':
-      variables.clear(); // The other file may set any variable.
-      break;
-    case 'set':
-      if (given.includes('--') || /^[^-+]/.test(given[0] ?? '')) variables.delete('@');
-      break;
-    case 'shift': {
-      const count = Number(given[0] ?? 1);
-      const rest = variables.get('@')?.slice(count);
-      if (rest === undefined || Number.isNaN(count) || jumps.size > 0) variables.delete('@');
-      else variables.set('@', rest);
-      break;
-    }
-    case 'exit':
-      if (!isInitialCheck(command, state)) takeJump(state, 'exit');
-      break;
-    case 'break':
-    case 'continue':
-      // `break 2` leaves outer loops too. Whatever follows in the function then counts as uncertain.
-      if (given.length > 0 && given[0] !== '1' && !jumps.has('return')) jumps.set('return', 'maybe');
-      takeJump(state, program);
-      break;
-    case 'return':
-      takeJump(state, 'return');
-      break;
+  const [first = '', second = ''] = given;
+  if (variableSetters.includes(program)) for (const word of given) variables.delete(word.replace(/\W.*/, ''));
+  if (program === 'printf' && first === '-v') variables.delete(second);
+  if (program === 'set' && (given.includes('--') || /^[^-+]/.test(first))) variables.delete('@');
+  // The other file may set any variable.
+  if (program === 'source' || program === '.') variables.clear();
+}
+
+function applyJump(command: ShellCommand, state: State): void {
+  const { program } = command;
+  if (program === 'return') takeJump(state, 'return');
+  if (program === 'exit' && !isInitialCheck(command, state)) takeJump(state, 'exit');
+  if (program === 'break' || program === 'continue') {
+    const [levels = '1'] = argumentsOf(command);
+    // `break 2` leaves outer loops too. Whatever follows in the function then counts as uncertain.
+    if (levels !== '1' && !state.jumps.has('return')) state.jumps.set('return', 'maybe');
+    takeJump(state, program);
   }
 }
 
