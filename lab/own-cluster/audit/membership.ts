@@ -52,7 +52,8 @@ function unknownToCorosync(configuration: Configuration): AuditFinding[] {
   const nodes = configuration.cib?.nodes ?? [];
   const lists = [corosyncNames, nodes.map(({ name }) => name)];
   const unknown = nodes.filter(({ name }) => !corosyncNames.some((each) => isSameNode(each, name, lists)));
-  // A node that was removed permanently may still be listed, so this is serious only if all nodes are unknown.
+  // A node that was removed permanently may still be listed, so this is serious only if all nodes are
+  // unknown.
   const severity = seriousIf(unknown.length === nodes.length);
   return unknown.map(({ name, at }) =>
     finding('unknown-node', severity, at, {
@@ -70,9 +71,11 @@ function replicasOutsideCluster(configuration: Configuration): AuditFinding[] {
   if (members.length === 0) return [];
   const drbdHosts = drbdHostsOf(configuration);
   const isMember = (host: Host): boolean => membersOn(members, host, drbdHosts).length > 0;
-  // Corosync's node names may differ from the host names, so this is serious only if the cluster is known to use host names.
+  // Corosync's node names may differ from the host names, so this is serious only if the cluster is known to
+  // use host names.
   const nodesUseHostNames = haCf !== undefined || drbdHosts.some(isMember);
-  // Only resources with two hosts are checked, because a third DRBD host may be a tiebreaker outside the cluster.
+  // Only resources with two hosts are checked, because a third DRBD host may be a tiebreaker outside the
+  // cluster.
   const pairedHosts = (drbd?.resources ?? []).flatMap(({ hosts }) => (hosts.length === 2 ? hosts : []));
   return pairedHosts
     .filter((host) => host.name !== '' && !hasPlaceholder(host.name) && !isMember(host))

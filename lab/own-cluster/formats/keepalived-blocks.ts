@@ -14,6 +14,8 @@ export interface Section {
 }
 
 export interface Block extends Option {
+  /** The value with its quotes. */
+  written: string;
   children: Block[];
 }
 
@@ -25,10 +27,11 @@ export function blocksOf(lines: Line[]): Block[] {
     for (const part of text.match(/[{}]|(?:"[^"]*"|[^{}])+/g) ?? []) {
       const siblings = open.at(-1)?.children ?? top;
       const [name = '', ...words] = part.trim().replace(/["']/g, '').split(/\s+/);
-      if (name === '{') open.push(siblings.at(-1) ?? { name, value: '', at, children: [] });
+      const written = part.trim().replace(/^\S+\s*/, '');
+      if (name === '{') open.push(siblings.at(-1) ?? { name, value: '', written: '', at, children: [] });
       else if (name === '}') {
         if (open.pop() === undefined) throw unreadable(at, 'this } closes no block', 'remove it');
-      } else if (name !== '') siblings.push({ name, value: words.join(' '), at, children: [] });
+      } else if (name !== '') siblings.push({ name, value: words.join(' '), written, at, children: [] });
     }
   const [unclosed] = open;
   if (unclosed !== undefined)

@@ -1,9 +1,9 @@
 import { isIPv4 } from 'node:net';
-import { basename, dirname, join, relative } from 'node:path/posix';
+import { dirname, join, relative } from 'node:path/posix';
 import type { Resource } from '../cluster.ts';
 import {
   optionOf,
-  statementsOf,
+  placeText,
   valueOf,
   linesOf,
   type Line,
@@ -13,17 +13,9 @@ import {
 } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { ResourceLine } from './heartbeat.ts';
-import {
-  blocksOf,
-  entriesOf,
-  optionsOf,
-  sectionsOf,
-  subjectOf,
-  type Block,
-  type Section,
-} from './keepalived-blocks.ts';
-import { startedBy, type Started } from './notify-scripts.ts';
-import { reachableStatementsOf } from '../shell/reachable.ts';
+import { blocksOf, entriesOf, sectionsOf, subjectOf, type Section } from './keepalived-blocks.ts';
+import { callsOf, type CalledScript } from './keepalived-scripts.ts';
+import type { Started, Unchecked } from './notify-scripts.ts';
 
 export interface Keepalived {
   source: Source;
@@ -40,13 +32,13 @@ export interface Keepalived {
    * The scripts that keepalived calls, with their paths on the servers. `source` is undefined if a script is
    * not among the files.
    */
-  scripts: (Line & { source: Source | undefined })[];
+  scripts: CalledScript[];
   /** The commands of all checks and notify scripts. */
   commands: Line[];
   /** The virtual_server blocks. */
   virtualServers: Section[];
   /** What lab cannot evaluate. */
-  unchecked: (Line & { remedy: string })[];
+  unchecked: Unchecked[];
 }
 
 /**
@@ -62,13 +54,6 @@ export interface Instance extends ResourceLine {
   /** The vrrp_sync_group that lists it. */
   group: Section | undefined;
 }
-
-/** Matches the paths of system programs, as opposed to the user's scripts. */
-const systemProgramPath = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;
-
-const interpreter = /^(?:(?:\S*\/)?(?:sudo|env|(?:ba|da)?sh|perl|python[\d.]*)(?: -[eux]+)* )+/;
-/** Matches the path of a helper script, which another script calls or sources. */
-const helperPath = /[^\s"'`=;&|()]*\/[\w.-]+\.sh(?![\w.])|\/(?:etc\/keepalived|usr\/local\/s?bin)\/[\w./-]+/g;
 
 type Text = Pick<Source, 'file' | 'text'>;
 
@@ -97,7 +82,13 @@ export function joinKeepalived(root: Text, among: readonly Text[], chain: readon
 export function readKeepalived(source: Source, copied: readonly Source[], fstab?: Source): Keepalived {
   const lines = joinKeepalived(source, copied);
   const blocks = blocksOf(lines);
-  const { scripts, commandsOf, unchecked } = readScripts(blocks, copied);
+  const calls = callsOf(blocks, copied, fstab);
+  const scripts = calls.flatMap((call) => call.scripts);
+  const gaps = calls.flatMap((call) => call.unchecked);
+  // A loop, or a script that several options call, has the same gap more than once.
+  const unchecked = [...groupBy(gaps, ({ text, at }) => placeText(at) + text).values()].map(
+    ([first]) => first,
+  );
   for (const { at } of lines.filter(({ text }) => /^\s*[$@~]/.test(text)).slice(0, 1))
     unchecked.push({
       text: 'This file has variables ($), conditions (@) or loops (~), which lab does not evaluate',
@@ -109,19 +100,19 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
     const { name, at } = section;
     const group = groups.find((each) => membersOf(each).includes(name));
     const options = [...(group?.options ?? []), ...section.options];
-    const commands = options
-      .filter((each) => each.name === 'notify_master' || each.name === 'notify')
-      .flatMap(({ value }) => commandsOf.get(value) ?? []);
+    const started = options.flatMap(
+      (each) => calls.find(({ option }) => option.name === each.name && option.at === each.at)?.started ?? [],
+    );
     const addresses = options
       .filter((each) => each.name === 'virtual_ipaddress')
       .flatMap((each) => addressOf(each, options));
-    const resources = [...addresses, ...distinctResources(startedBy(commands, fstab, unchecked))];
+    const resources = [...addresses, ...distinctResources(started)];
     return { name, node: '', at, options, section, group, resources };
   });
   const checks = sectionsOf(blocks, 'vrrp_script');
   const processes = sectionsOf(blocks, 'vrrp_track_process');
   const globals = sectionsOf(blocks, 'global_defs').flatMap(({ options }) => options);
-  const commands = [...commandsOf.values()].flat();
+  const commands = calls.flatMap(({ statements }) => statements);
   const virtualServers = sectionsOf(blocks, 'virtual_server');
   return {
     source,
@@ -151,44 +142,6 @@ export function unicastServers(keepalived: Keepalived | undefined): Option[] {
     return [...groupBy(named, subjectOf)].map(([value, [first]]) => ({ ...first, value }));
   });
   return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
-}
-
-/**
- * Finds the scripts that keepalived.conf calls. `commandsOf` maps each of its command lines to the commands
- * that it runs.
- */
-function readScripts(blocks: readonly Block[], copied: readonly Source[]) {
-  const scripts: Keepalived['scripts'] = [];
-  const unchecked: Keepalived['unchecked'] = [];
-  const sourceOf = (path: string) => copied.find(({ file }) => basename(file) === basename(path));
-  // Returns a command, followed by those of its helper scripts. A helper without a full path is assumed to be
-  // in `folder`.
-  const withHelpers = (line: Line, folder: string, seen: Set<Source>): Line[] => [
-    line,
-    ...(line.text.match(helperPath) ?? []).flatMap((written) => {
-      const path = /^\/[\w./-]+\/[\w.-]+$/.test(written) ? written : join(folder, basename(written));
-      const helper = sourceOf(path);
-      if (helper === undefined && path.endsWith('.sh') && !scripts.some(({ text }) => text === path))
-        unchecked.push({ text: `The script ${path} is not among the files`, at: line.at, remedy: 'Add it.' });
-      if (helper === undefined || seen.has(helper)) return [];
-      seen.add(helper);
-      scripts.push({ text: path, at: line.at, source: helper });
-      return statementsOf(helper).flatMap((each) => withHelpers(each, dirname(path), seen));
-    }),
-  ];
-  const commandsOf = new Map<string, Line[]>();
-  for (const { name, value, at } of optionsOf(blocks.flatMap(({ children }) => children))) {
-    if (!/^(?:notify\w*|(?:startup_|shutdown_)?script)$/.test(name)) continue;
-    const [path = ''] = value.replace(interpreter, '').split(' ');
-    const script = sourceOf(path);
-    const isScript = path.startsWith('/') && (script !== undefined || !systemProgramPath.test(path));
-    if (isScript) scripts.push({ text: path, at, source: script });
-    const commands = isScript && script ? reachableStatementsOf(script, copied) : [{ text: value, at }];
-    const seen = new Set(script && [script]);
-    const allCommands = commands.flatMap((each) => withHelpers(each, dirname(path), seen));
-    commandsOf.set(value, allCommands);
-  }
-  return { scripts, commandsOf, unchecked };
 }
 
 /**

@@ -3,6 +3,7 @@ import { changesCluster } from '../shell/cluster-commands.ts';
 import { argumentsOf, textsOf, type ShellCommand } from '../shell/command.ts';
 import { uncertainChanges } from '../shell/left-out.ts';
 import { readScript } from '../shell/read-script.ts';
+import { fileCallOf } from '../shell/wrappers.ts';
 import { writesOf, type FileChange } from '../shell/written-files.ts';
 import { firstLineOf, type Line, type Source } from '../source.ts';
 import { isTaskFile } from './ansible.ts';
@@ -105,8 +106,7 @@ function changeText({ path, uncertainText }: FileChange): string {
 
 /** Returns the name of the file that a command runs or sources. */
 function scriptRunBy(command: ShellCommand): string {
-  if (!/^(?:\.|source|(?:ba|da)?sh)$/.test(command.program)) return command.program;
-  return basename(argumentsOf(command).find((word) => !word.startsWith('-')) ?? '');
+  return basename(fileCallOf(command)?.path.text ?? '');
 }
 
 /** Finds calls of functions that another script defines, and that change the configuration. */

@@ -1,4 +1,4 @@
-import type { Assignment, TestExpression } from 'unbash';
+import type { Assignment, Command, TestExpression } from 'unbash';
 import { argumentsOf, textsOf, type ShellCommand, type Text } from './command.ts';
 import { expandWhole, expandWord } from './expand.ts';
 import { setVariable, takeJump, type State, type Status } from './state.ts';
@@ -11,6 +11,16 @@ export function assign({ name, value, append, index }: Assignment, state: State)
   else {
     const elements = value.elements.flatMap((element) => expandWord(element, state));
     setVariable(state, name, elements);
+  }
+}
+
+export function declare({ name, args }: Command, state: State): void {
+  const isLocal = state.calls.length > 0 && !['export', 'readonly'].includes(name?.value ?? '');
+  for (const each of args) {
+    const variable = each.type === 'Word' ? each.value : each.name;
+    if (isLocal && !state.shadowed.has(variable)) state.shadowed.set(variable, state.variables.get(variable));
+    if (each.type === 'Assignment') assign(each, state);
+    else if (isLocal) state.variables.delete(variable);
   }
 }
 

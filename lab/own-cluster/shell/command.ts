@@ -14,6 +14,8 @@ export interface Text {
   isKnown: boolean;
 }
 
+export type NumberedLine = Pick<Text, 'text' | 'line'>;
+
 /** What a command reads from its standard input. */
 export interface Input {
   /** Undefined if the script does not show the text, e.g. because it comes from a file. */

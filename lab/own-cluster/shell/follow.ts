@@ -10,9 +10,9 @@ import {
   type SyntaxNode,
   type While,
 } from 'unbash';
-import { applyBuiltin, assign, declarations, negated, statusOf, statusOfTest } from './builtins.ts';
+import { applyBuiltin, assign, declarations, declare, negated, statusOf, statusOfTest } from './builtins.ts';
 import { changesCluster } from './cluster-commands.ts';
-import { leastOf, type Runs, type ShellCommand, type Text } from './command.ts';
+import { leastOf, type NumberedLine, type Runs, type ShellCommand, type Text } from './command.ts';
 import { expandWhole, expandWord } from './expand.ts';
 import { parseScript } from './parse.ts';
 import { expandCommand, printedBy, redirected } from './simple-command.ts';
@@ -29,7 +29,7 @@ import {
   type State,
   type Status,
 } from './state.ts';
-import { innerScriptOf, type InnerScript } from './wrappers.ts';
+import { fileCallOf, innerScriptOf, stateInFile, type InnerScript } from './wrappers.ts';
 
 type Branch = (state: State) => void;
 
@@ -37,7 +37,7 @@ const nothing: Branch = () => undefined;
 const maxCallDepth = 30;
 
 /** Follows a script without running anything, and adds its commands to the trace of `state`. */
-export function followScript(lines: readonly Pick<Text, 'text' | 'line'>[], state: State): void {
+export function followScript(lines: readonly NumberedLine[], state: State): void {
   const { tree, lineAt, error } = parseScript(lines);
   if (error !== undefined)
     state.trace.gaps.push({ text: `The shell cannot read this line: ${error.message}`, line: error.line });
@@ -237,6 +237,7 @@ function followCommand(node: Command, state: State): Status {
     followInnerScript(script, command, inner);
     return undefined;
   }
+  if (followHelper(command, inner)) return undefined;
   state.trace.commands.push(command);
   if (command.runs === 'never') return undefined;
   applyBuiltin(command, state);
@@ -246,16 +247,6 @@ function followCommand(node: Command, state: State): Status {
   // The audit gives these commands to pcs and crmsh itself, and reports those that fail.
   if (isChange && ['pcs', 'crm'].includes(command.program)) return true;
   return statusOf(command);
-}
-
-function declare({ name, args }: Command, state: State): void {
-  const isLocal = state.calls.length > 0 && !['export', 'readonly'].includes(name?.value ?? '');
-  for (const each of args) {
-    const variable = each.type === 'Word' ? each.value : each.name;
-    if (isLocal && !state.shadowed.has(variable)) state.shadowed.set(variable, state.variables.get(variable));
-    if (each.type === 'Assignment') assign(each, state);
-    else if (isLocal) state.variables.delete(variable);
-  }
 }
 
 /** Returns the definitions that may be in effect for the function that a command calls. */
@@ -291,6 +282,22 @@ function call(definitions: readonly ShellFunction[], command: ShellCommand, stat
   if (definitions.length === 1 && only?.runs === 'always' && jumps.size === 0) return callOne(only, state);
   for (const each of definitions) followOneOf([(own) => callOne(each, own), nothing], state);
   return undefined;
+}
+
+/** Follows the script that a command runs or sources. Returns false if there is none to follow. */
+function followHelper(command: ShellCommand, state: State): boolean {
+  const file = fileCallOf(command);
+  const lines = file && state.trace.helperAt(file.path);
+  if (file === undefined || lines === undefined) return false;
+  const name = `(script at ${lines[0]?.line ?? 0})`;
+  if (state.calls.includes(name)) return false;
+  const own = stateInFile(file, state);
+  const endFile = targetOf(own, 'return');
+  followScript(lines, { ...own, calls: [...state.calls, name] });
+  endFile();
+  // The arguments of `source` hold only within that file.
+  if (file.isSourced && file.given.length > 0) state.variables.delete('@');
+  return true;
 }
 
 function followInnerScript({ lines, isInput }: InnerScript, { program }: ShellCommand, state: State): void {

@@ -1,5 +1,5 @@
 import { parse, type ParsedScript } from 'unbash';
-import type { Text } from './command.ts';
+import type { NumberedLine } from './command.ts';
 import { mentionsClusterChange } from './cluster-commands.ts';
 import { prompt } from './transcript.ts';
 
@@ -28,7 +28,7 @@ const shellSyntax =
 const maxProseLines = 200;
 
 /** Parses a script. Notes and saved sessions have prose between their commands; such lines are skipped. */
-export function parseScript(script: readonly Pick<Text, 'text' | 'line'>[]): Parsed {
+export function parseScript(script: readonly NumberedLine[]): Parsed {
   const shellPrompt = new RegExp(prompt);
   const lines = script.map(({ text }) => text.replace(shellPrompt, '').replace(templateField, masked));
   for (let skipped = 0; ; skipped++) {

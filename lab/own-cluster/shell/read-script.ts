@@ -1,4 +1,4 @@
-import { textsOf, type Runs, type ShellCommand } from './command.ts';
+import { textsOf, type NumberedLine, type Runs, type ShellCommand } from './command.ts';
 import { follow, followScript } from './follow.ts';
 import { branchOf, type State, type Trace } from './state.ts';
 
@@ -17,7 +17,19 @@ const maxSteps = 50_000;
  * @param runs whether the script itself runs
  */
 export function readScript(text: string, runs: Runs = 'always'): Script {
-  const trace: Trace = { commands: [], functions: [], gaps: [], hasChanges: false, stepsLeft: maxSteps };
+  const lines = text.split('\n').map((each, n) => ({ text: each, line: n + 1 }));
+  return readLines(lines, runs, () => undefined);
+}
+
+export function readLines(lines: readonly NumberedLine[], runs: Runs, helperAt: Trace['helperAt']): Script {
+  const trace: Trace = {
+    commands: [],
+    functions: [],
+    gaps: [],
+    hasChanges: false,
+    stepsLeft: maxSteps,
+    helperAt,
+  };
   const state: State = {
     trace,
     runs,
@@ -32,7 +44,6 @@ export function readScript(text: string, runs: Runs = 'always'): Script {
     isRemote: false,
     uncalledFunction: undefined,
   };
-  const lines = text.split('\n').map((each, n) => ({ text: each, line: n + 1 }));
   followScript(lines, branchOf(state, 'always'));
   followUncalledFunctions(state);
   if (trace.stepsLeft < 0) trace.gaps.push({ text: 'This script has too many steps to follow', line: 1 });

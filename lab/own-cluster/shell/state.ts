@@ -3,6 +3,7 @@ import {
   leastOf,
   textsOf,
   type Input,
+  type NumberedLine,
   type OutputFile,
   type Runs,
   type ShellCommand,
@@ -33,6 +34,11 @@ export interface Trace {
   /** True once a command has changed the configuration. */
   hasChanges: boolean;
   stepsLeft: number;
+  /**
+   * Returns the lines of another script that a command runs or sources; undefined if it is not to be
+   * followed.
+   */
+  helperAt: (path: Text) => NumberedLine[] | undefined;
 }
 
 /** Where in a script a command is, and what is known there. A branch gets its own copy (see `branchOf`). */

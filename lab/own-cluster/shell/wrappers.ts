@@ -1,5 +1,6 @@
 import { basename } from 'node:path/posix';
 import { argumentsOf, type ShellCommand, type Text } from './command.ts';
+import { runsIn, type State } from './state.ts';
 
 /** The programs that run the command in their arguments, each with its options that take a value. */
 const wrappers = new Map([
@@ -56,6 +57,34 @@ export function innerScriptOf(command: ShellCommand): InnerScript | undefined {
   const option = given.findIndex((word) => /^-[a-z]*c$/.test(word));
   if (option >= 0) return scriptIn(words.slice(option + 2, option + 3));
   return program === 'su' || given.every((word) => word.startsWith('-')) ? fromInput : undefined;
+}
+
+/** A file that a command runs or sources. */
+export interface FileCall {
+  path: Text;
+  given: Text[];
+  isSourced: boolean;
+}
+
+/** Returns the file that a command sources or passes to a shell, or else its own program. */
+export function fileCallOf({ program, words }: ShellCommand): FileCall | undefined {
+  const isSourced = program === '.' || program === 'source';
+  const takesFile = isSourced || /^(?:ba|da)?sh$/.test(program);
+  const index = takesFile ? words.findIndex(({ text }, n) => n > 0 && !text.startsWith('-')) : 0;
+  const path = words[index];
+  return path && { path, given: words.slice(index + 1), isSourced };
+}
+
+/**
+ * Returns the state in which a file starts. One that is sourced shares the variables and the flow of its
+ * caller.
+ */
+export function stateInFile({ given, isSourced }: FileCall, caller: State): State {
+  const own: State = isSourced
+    ? caller
+    : { ...caller, runs: runsIn(caller), variables: new Map(), jumps: new Map(), shadowed: new Map() };
+  if (!isSourced || given.length > 0) own.variables.set('@', given);
+  return own;
 }
 
 function scriptIn(words: readonly Text[]): InnerScript | undefined {
