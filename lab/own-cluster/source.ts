@@ -1,5 +1,6 @@
 import { UsageError } from '../util/errors.ts';
 import type { Kind } from './input/file-kinds.ts';
+import { durationMs } from '../util/time/duration.ts';
 
 /** One of the user's files, with \n as line ending, and with its secrets replaced. */
 export interface Source {
@@ -102,11 +103,9 @@ export function isOff(value: string | undefined): boolean {
  * time.
  */
 export function secondsOf(value: string): number {
-  const [iso, days = 0, hours = 0, minutes = 0, seconds = 0] =
-    /^P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/.exec(value) ?? [];
-  if (iso) return ((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds);
-  const [, amount, unit = 's'] = /^([\d.]+)\s*(ms|s|m|h)?(?:ec|in|r)?$/.exec(value.toLowerCase()) ?? [];
-  return (Number(amount) * ({ ms: 1, m: 60_000, h: 3_600_000 }[unit] ?? 1000)) / 1000;
+  const isIso = /^P(?=.*\d)(?:\d+D)?(?:T(?:\d+H)?(?:\d+M)?(?:\d+S)?)?$/.test(value);
+  const isPlain = /^[\d.]+\s*(?:ms|s|m|h)?(?:ec|in|r)?$/i.test(value);
+  return isIso || isPlain ? durationMs(value) / 1000 : NaN;
 }
 
 /** Returns a pattern that matches this name as a whole word. */

@@ -1,6 +1,6 @@
-import { msPerUnit } from '../../results/events/event-details.ts';
 import { differsBetweenFiles } from '../../results/implied-settings.ts';
 import type { RunRecord } from '../../results/record.ts';
+import { durationMs } from '../../util/time/duration.ts';
 
 type WithSettings = Pick<RunRecord, 'settings' | 'twin'> & {
   events?: readonly { command?: string | undefined }[];
@@ -113,7 +113,7 @@ export const isOff = ({ settings }: WithSettings, name: string): boolean =>
 
 /** Converts a duration of Pacemaker or keepalived to milliseconds; NaN if the value is not a duration. */
 export function msOf(value: unknown): number {
-  const [, amount, unit = 's'] =
-    /^([\d.]+) ?(?:(ms|s|m|h)(?:ec(?:onds?)?|in(?:utes?)?|r|ours?)?)?$/.exec(String(value)) ?? [];
-  return Number(amount) * (msPerUnit[unit] ?? NaN);
+  const text = String(value);
+  const isDuration = /^[\d.]+ ?(?:(?:ms|s|m|h)(?:ec(?:onds?)?|in(?:utes?)?|r|ours?)?)?$/.test(text);
+  return isDuration ? durationMs(text) : NaN;
 }

@@ -1,4 +1,5 @@
 import type { TimelineEvent } from './timeline.ts';
+import { durationMs } from '../../util/time/duration.ts';
 
 export type Details = Omit<
   TimelineEvent,
@@ -69,8 +70,6 @@ type OwnLabel = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 
 /** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
 export type EventLabel = keyof typeof logPatterns | OwnLabel;
 
-export const msPerUnit: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
-
 /**
  * Parses a cluster, kernel or DRBD log line into fields of its event, so that no other code has to parse the
  * text.
@@ -93,7 +92,6 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
     /\b(start|stop|promote|demote)(?: operation|$)/.exec(text))?.[1]?.toLowerCase();
   // A duration such as 1m30s or 9000 ms: the timeout of an operation, or how long a peer has been silent.
   const duration = /\b(?:within|after|interval|received in) ((?:[\d.]+ ?(?:ms|[hms]))+)\b/.exec(text)?.[1];
-  const parts = [...(duration ?? '').matchAll(/([\d.]+) ?(ms|[hms])/g)];
   return {
     ...event,
     ...(pattern && {
@@ -102,9 +100,7 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
     }),
     ...(action !== undefined && { action }),
     ...(/timed[ _]out|timer expired|did not complete/i.test(text) && { timedOut: true }),
-    ...(duration !== undefined && {
-      ms: parts.reduce((ms, [, amount, unit = '']) => ms + Number(amount) * (msPerUnit[unit] ?? 0), 0),
-    }),
+    ...(duration !== undefined && { ms: durationMs(duration) }),
   };
 }
 

@@ -1,5 +1,18 @@
 import { UsageError, inQuotes } from '../errors.ts';
 
+const msPerUnit = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
+
+/**
+ * Adds up the parts of a duration such as `500ms`, `2 minutes` or `1m30s`. A number without a unit means
+ * seconds. Each format allows different spellings, so the caller must check the text first.
+ */
+export function durationMs(text: string): number {
+  let totalMs = 0;
+  for (const [, amount, unit = 's'] of text.toLowerCase().matchAll(/([\d.]+)\s*(ms|[dhms])?/g))
+    totalMs += Number(amount) * msPerUnit[unit as keyof typeof msPerUnit];
+  return totalMs;
+}
+
 /** Matches e.g. `4h`, `90m`, `1h30m` or `2d`. */
 export const durationPattern = /^(?=\d)(?:(\d{1,3})d)?(?:(\d{1,4})h)?(?:(\d{1,5})m)?$/;
 
@@ -9,8 +22,7 @@ export const durationPattern = /^(?=\d)(?:(\d{1,3})d)?(?:(\d{1,4})h)?(?:(\d{1,5}
  * @throws UsageError if the text is not a duration, or is zero
  */
 export function durationSeconds(text: string, what: string): number {
-  const [, days = '0', hours = '0', minutes = '0'] = durationPattern.exec(text) ?? [];
-  const seconds = ((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60;
+  const seconds = durationPattern.test(text) ? durationMs(text) / 1000 : 0;
   if (seconds > 0) return seconds;
   throw new UsageError(`${what}: ${inQuotes(text)} is not a valid duration`, 'write e.g. 4h, 90m or 1h30m');
 }
