@@ -1,10 +1,11 @@
 import { addressOf, clientsOf, serversOf, type Topology } from '../machines/topology.ts';
-import type {
-  ClusterFacts,
-  ServiceFacts,
-  Step,
-  StepEnd,
-  TakeoverSteps,
+import {
+  phaseTimerOf,
+  type ClusterFacts,
+  type ServiceFacts,
+  type Step,
+  type StepEnd,
+  type TakeoverSteps,
 } from '../results/cluster/cluster-facts.ts';
 import { sum } from '../results/figures.ts';
 import { differsBetweenFiles } from '../results/implied-settings.ts';
@@ -113,7 +114,6 @@ function stepOf(
   similarEvents: readonly TimelineEvent[][],
   clients: readonly string[],
 ): Step {
-  const { name, governedBy, setting, timer, shorten } = marker;
   const ends = similarEvents.flatMap((events) => {
     const endsFor = (client?: string): StepEnd[] =>
       endsAmong(events, (event) => marker.matches(event, client));
@@ -121,14 +121,7 @@ function stepOf(
     if (forAll.length > 0) return forAll;
     return clients.flatMap((client) => endsFor(client).map((end) => ({ ...end, client })));
   });
-  return {
-    name,
-    ends,
-    ...(governedBy !== undefined && { governedBy }),
-    ...(setting !== undefined && { setting }),
-    ...(timer && { timer }),
-    ...(shorten && { shorten }),
-  };
+  return { name: marker.name, ends, ...phaseTimerOf(marker) };
 }
 
 function endsAmong(similar: readonly TimelineEvent[], isEnd: (event: TimelineEvent) => boolean): StepEnd[] {

@@ -46,6 +46,18 @@ const Step = z.strictObject({
 });
 export type Step = z.infer<typeof Step>;
 
+type PhaseTimer = Pick<Step, keyof typeof phaseTimerFields>;
+
+/** Copies the fields of `phaseTimerFields` that are set. */
+export function phaseTimerOf({ governedBy, setting, timer, shorten }: PhaseTimer): PhaseTimer {
+  return {
+    ...(governedBy !== undefined && { governedBy }),
+    ...(setting !== undefined && { setting }),
+    ...(timer !== undefined && { timer }),
+    ...(shorten !== undefined && { shorten }),
+  };
+}
+
 /** The steps in which the first service moves to a server, if nothing goes wrong. */
 const TakeoverSteps = z.strictObject({
   /** `manager-restart`: heartbeat restarts itself first, as it does after a partition. */

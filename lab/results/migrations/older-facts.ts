@@ -1,6 +1,13 @@
 // Records before version 13 do not state the facts of their cluster. This is the only place that guesses
 // them.
-import type { ClusterFacts, ServiceFacts, Step, StepEnd, TakeoverSteps } from '../cluster/cluster-facts.ts';
+import {
+  phaseTimerOf,
+  type ClusterFacts,
+  type ServiceFacts,
+  type Step,
+  type StepEnd,
+  type TakeoverSteps,
+} from '../cluster/cluster-facts.ts';
 import { sum } from '../figures.ts';
 import { differsBetweenFiles } from '../implied-settings.ts';
 import { isClientPhase, phaseFacts } from '../phases.ts';
@@ -124,8 +131,7 @@ function takeoverIn({ phases }: Window, events: readonly TimelineEvent[]): Takeo
 }
 
 function stepOf(name: string, phases: readonly Phase[], events: readonly TimelineEvent[]): Step {
-  const { governedBy, setting, timer, shorten } =
-    phases.findLast((each) => each.governedBy !== undefined) ?? {};
+  const governed = phases.findLast((each) => each.governedBy !== undefined);
   const endings = events.filter(
     ({ source, text, atMs }) =>
       source !== 'lab' &&
@@ -136,14 +142,7 @@ function stepOf(name: string, phases: readonly Phase[], events: readonly Timelin
     ...(node !== undefined && { node }),
     ...(subject !== undefined && name !== 'reconnect' && { subject }),
   }));
-  return {
-    name,
-    ends,
-    ...(governedBy !== undefined && { governedBy }),
-    ...(setting !== undefined && { setting }),
-    ...(timer && { timer }),
-    ...(shorten && { shorten }),
-  };
+  return { name, ends, ...phaseTimerOf(governed ?? {}) };
 }
 
 /** A step whose end was not stored ends with the events that usually end its phase. */
