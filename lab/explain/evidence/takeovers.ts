@@ -1,4 +1,4 @@
-import type { Step, TakeoverSteps } from '../../results/cluster/cluster-facts.ts';
+import type { ClusterFacts, Step, StepEnd, TakeoverSteps } from '../../results/cluster/cluster-facts.ts';
 import { isPrimary } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { before, between, longWaitMs, matches, nextMs, promotion, type Pattern } from './events.ts';
@@ -141,30 +141,51 @@ export function describedTakeovers({ cluster, service }: Stall): TakeoverSteps[]
 }
 
 function usualSteps(stall: Stall, cause: TakeoverSteps['cause'], node: string): Step[] {
-  const step = (name: string, ...kinds: TimelineEvent['kind'][]): Step => ({
-    name,
-    ends: kinds.map((kind) => ({ kind, node })),
-  });
-  const timer = ['deadtime', 'token', 'advert_int'].find((name) => name in stall.settings);
+  const first = cause === 'node-lost' ? stepsAfterLoss(stall, node) : [releaseStep(stall, node)];
+  return [...first, { name: 'promote', ends: [{ kind: 'promoted', node }] }, serveStep(stall, node)];
+}
+
+function stepsAfterLoss(stall: Stall, node: string): Step[] {
+  const setting = detectionSettingOf(stall.cluster);
   const detect = {
-    ...step('detect', 'peer-dead', 'became-master'),
-    ...(timer !== undefined && { setting: timer }),
+    name: 'detect',
+    ends: endsOn(node, ['peer-dead', 'became-master']),
+    ...(setting !== undefined && { setting }),
   };
   const isFenced = during(stall, { kind: 'fence-confirmed' }).length > 0;
-  const fence = isFenced ? [{ name: 'fence', ends: [{ kind: 'fence-confirmed' }] }] : [];
+  return isFenced ? [detect, { name: 'fence', ends: [{ kind: 'fence-confirmed' }] }] : [detect];
+}
+
+const detectionSettings = {
+  heartbeat: 'deadtime',
+  pacemaker: 'token',
+  keepalived: 'advert_int',
+  other: undefined,
+};
+
+/** Returns the name of the setting that determines when a silent server is declared dead. */
+function detectionSettingOf({ takeovers, manager }: ClusterFacts): string | undefined {
+  const described = takeovers.flatMap(({ steps }) => steps).find(({ name }) => name === 'detect');
+  return described?.setting ?? detectionSettings[manager];
+}
+
+function releaseStep(stall: Stall, node: string): Step {
   const promotions = during(stall, { node, kind: 'resource-starting', action: 'promote' });
   const promotionBegins = promotions.map(({ kind, text }) => ({ kind, node, text }));
-  const release = {
+  return {
     name: 'release',
-    ends: [...step('release', 'takeover-begun', 'became-master').ends, ...promotionBegins],
+    ends: [...endsOn(node, ['takeover-begun', 'became-master']), ...promotionBegins],
   };
-  const first = cause === 'node-lost' ? [detect, ...fence] : [release];
+}
+
+function serveStep(stall: Stall, node: string): Step {
   const lastStart = during(stall, { node, kind: ['resource-started', 'serving', 'vm-serving'] }).at(-1);
-  const ends =
-    lastStart === undefined
-      ? step('serve', 'connection-accepted').ends
-      : [{ kind: lastStart.kind, node, text: lastStart.text }];
-  return [...first, step('promote', 'promoted'), { name: 'serve', ends }];
+  if (lastStart === undefined) return { name: 'serve', ends: [{ kind: 'connection-accepted', node }] };
+  return { name: 'serve', ends: [{ kind: lastStart.kind, node, text: lastStart.text }] };
+}
+
+function endsOn(node: string, kinds: readonly TimelineEvent['kind'][]): StepEnd[] {
+  return kinds.map((kind) => ({ kind, node }));
 }
 
 /** Returns true if an event ends a step for this client. */
