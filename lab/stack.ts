@@ -228,29 +228,26 @@ export interface Takeover {
 }
 
 /**
- * A kind of cluster: its machines, how they are set up, and how to read its state. Create one with `stackOf`.
+ * A kind of cluster: its machines, how they are set up, and how to read its state. Create one with `stackOf`,
+ * which derives most members from a `ClusterModel`. Users' own stacks may also implement the members by hand,
+ * or call those of a built-in stack, so none of them can be renamed or removed.
  */
-export interface Stack {
+export interface Stack
+  extends StackIdentity, StackSettings, StackSetup, StackService, StackState, StackTimers, StackTwin {}
+
+/** What a stack is called, and where it comes from. */
+interface StackIdentity {
   readonly name: string;
   readonly title: string;
-  /** The cluster manager, if it is one whose logs and status `lab` understands. */
-  readonly manager?: ClusterFacts['manager'] | undefined;
+  readonly editions: readonly Edition[];
   /** The article that the stack is based on, if any. */
   readonly article?: { title: string; author: string; date: string; language: string };
-  /**
-   * Present if the stack is a twin, i.e. a copy of a user's cluster that is built from its configuration
-   * files.
-   */
-  twin?(settings: Settings): TwinFacts;
-  /** Returns the user's scripts in a twin, for excerpts on the terminal. Records do not keep them. */
-  scripts?(): Script[];
-  /**
-   * Audits the files of a twin once. Afterwards, the result of `twin` includes the findings. Never throws.
-   */
-  audit?(): Promise<void>;
-  /** The longest stall that passes, unless the user gives another limit for the run. */
-  readonly maxStallSeconds?: number;
-  readonly editions: readonly Edition[];
+  /** The mistakes in the article, and how the stack handles them. */
+  readonly errata: readonly Erratum[];
+}
+
+/** What users can change with `--set`. */
+interface StackSettings {
   readonly settings: readonly Setting[];
   /** Recommended values. With `recommended=on`, they replace the defaults. */
   readonly recommended?: Settings;
@@ -261,6 +258,12 @@ export interface Stack {
    * it.
    */
   needs?(settings: Settings): readonly { capability: Capability; setting: string }[];
+  /** The longest stall that passes, unless the user gives another limit for the run. */
+  readonly maxStallSeconds?: number;
+}
+
+/** How the cluster is built. */
+interface StackSetup {
   /**
    * Returns the machines and networks. Settings may add cables, but must not change the nodes, their roles or
    * their addresses.
@@ -273,18 +276,33 @@ export interface Stack {
    * plan gets placeholders.
    */
   plan(edition: Edition, settings: Settings, secrets: Secrets): Plan;
-  /** The mistakes in the article, and how the stack handles them. */
-  readonly errata: readonly Erratum[];
   readonly secretNames: readonly string[];
-  /**
-   * Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an
-   * edition that cannot run. The method keeps its old name, because users' own stacks implement it.
-   */
-  anatomy(edition: Edition, settings: Settings): FaultTargets | undefined;
+}
+
+/** What runs on the cluster, and what faults can act on. `stackOf` derives these from the model. */
+interface StackService {
+  /** The cluster manager, if it is one whose logs and status `lab` understands. */
+  readonly manager?: ClusterFacts['manager'] | undefined;
   /** Returns the address, port and path at which clients reach the service. */
   service(edition: Edition): Service;
+  /**
+   * Returns all services, if there are several. The other methods describe the first service, which scenarios
+   * act on.
+   */
+  services?(settings: Settings): readonly MeasuredService[];
   /** Returns the node that holds the service when all nodes are healthy. */
   preferredActive(edition: Edition): string;
+  /** Returns what the clients do while a scenario runs. `lab` has a writer for each kind of workload. */
+  workload(settings: Settings): Workload;
+  /**
+   * Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an
+   * edition that cannot run.
+   */
+  anatomy(edition: Edition, settings: Settings): FaultTargets | undefined;
+}
+
+/** How `lab` reads the state of a running cluster. `stackOf` derives these from the model. */
+interface StackState {
   /**
    * Checks every condition of a healthy cluster. `thorough` adds the slow checks, such as test writes and
    * fsck. `isStarting` accepts a standby that could not take over, so that a flawed cluster can be started
@@ -303,13 +321,24 @@ export interface Stack {
    */
   redundant(lab: Lab): Promise<{ ok: boolean; found: string; stuck?: boolean }>;
   monitors(lab: Lab, settings: Settings): Monitor[];
-  /** Returns what the clients do while a scenario runs. `lab` has a writer for each kind of workload. */
-  workload(settings: Settings): Workload;
   /**
-   * Returns all services, if there are several. The other methods describe the first service, which scenarios
-   * act on.
+   * Reads the acknowledged records back, first from the other clients and then from each replica, and
+   * compares the replicas.
    */
-  services?(settings: Settings): readonly MeasuredService[];
+  readBack(
+    lab: Lab,
+    writers: readonly WriterData[],
+    settings: Settings,
+    signal: AbortSignal,
+  ): Promise<ReadBackResult>;
+  /** A shell command that prints a line `name version` for each relevant package. */
+  readonly versionsCommand: string;
+  /** Log files on the nodes that are saved with the record. */
+  readonly logFiles: readonly string[];
+}
+
+/** How long the cluster takes to react. `stackOf` derives these from the model. */
+interface StackTimers {
   /**
    * Returns the time until a silent server is declared dead: heartbeat's deadtime, or Corosync's token plus
    * consensus.
@@ -330,30 +359,25 @@ export interface Stack {
   budget(takeover: Takeover, settings: Settings): Budget;
   /** Returns the timers of a takeover. `lab` predicts the shortest and the expected stall from them. */
   timing(takeover: Takeover, settings: Settings): Timing;
-  /**
-   * Returns how long `lab` waits for the cluster. The method keeps its old name, because users' own stacks
-   * implement it.
-   */
+  /** Returns how long `lab` waits for the cluster. */
   patience(settings: Settings): Timeouts;
   /**
    * Returns the cluster's timers, so that a wait can end early once the cluster has stopped changing. If this
    * method is absent, an unsuccessful wait lasts until its time limit.
    */
   waits?(settings: Settings): Waits;
+}
+
+/** What only a twin has. A twin is a copy of a user's cluster, built from its configuration files. */
+interface StackTwin {
+  /** Returns the facts of the twin. Present if the stack is a twin. */
+  twin?(settings: Settings): TwinFacts;
+  /** Returns the user's scripts in a twin, for excerpts on the terminal. Records do not keep them. */
+  scripts?(): Script[];
   /**
-   * Reads the acknowledged records back, first from the other clients and then from each replica, and
-   * compares the replicas.
+   * Audits the files of a twin once. Afterwards, the result of `twin` includes the findings. Never throws.
    */
-  readBack(
-    lab: Lab,
-    writers: readonly WriterData[],
-    settings: Settings,
-    signal: AbortSignal,
-  ): Promise<ReadBackResult>;
-  /** A shell command that prints a line `name version` for each relevant package. */
-  readonly versionsCommand: string;
-  /** Log files on the nodes that are saved with the record. */
-  readonly logFiles: readonly string[];
+  audit?(): Promise<void>;
 }
 
 export type Secrets = Readonly<Record<string, string>>;
