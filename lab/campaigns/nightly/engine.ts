@@ -63,6 +63,21 @@ interface Ended {
   error?: unknown;
 }
 
+/** The progress of a night. The functions below change it. */
+interface NightState {
+  night: Night;
+  readonly pending: Task[];
+  readonly running: Map<Task, Promise<Ended>>;
+  readonly skipped: { task: Task; why: string }[];
+  /** Labs that need no provisioning. */
+  readonly ready: Set<string>;
+  /** Labs on which a run has just ended. Each is stopped unless another run uses it. */
+  readonly idle: Set<string>;
+  readonly elapsedSeconds: () => number;
+  /** The first error that ends the whole night. */
+  failure?: { error: unknown };
+}
+
 /**
  * Runs a night, or the rest of one. The night is saved after each attempt, so that it can be resumed at any
  * point. After an infrastructure failure, a run is repeated once. If a lab fails to start twice, its other
@@ -72,120 +87,166 @@ interface Ended {
  *   night can be resumed
  */
 export async function runNight(initialNight: Night, work: NightWork, signal: AbortSignal): Promise<Night> {
-  const { nowMs = () => performance.now(), watch = {} } = work;
-  const startedMs = nowMs();
-  let night: Night = { ...initialNight, endedAt: null, leftOut: [] };
-  const needsAttempt = ({ cell, repeat }: Task): boolean => nextAttempt(night, cell.key, repeat) !== null;
-  const pending = work.tasks.filter(needsAttempt);
-  const skipped: { task: Task; why: string }[] = [];
-  const ready = readyLabs(work.tasks);
-  const running = new Map<Task, Promise<Ended>>();
-  const labsOf = (tasks: Iterable<Task>): string[] => [...tasks].map(({ lab }) => lab);
-  /** Labs on which a run has just ended. Each is stopped unless another run uses it. */
-  const idle = new Set<string>();
+  const state = initialState(initialNight, work);
   const stop = new AbortController();
-  const combinedSignal = AbortSignal.any([signal, stop.signal]);
-  let failure: { error: unknown } | undefined;
+  await work.save(state.night);
+  try {
+    await runTasks(state, work, AbortSignal.any([signal, stop.signal]));
+  } catch (error) {
+    state.failure ??= { error };
+    stop.abort(new InterruptedError());
+    await Promise.allSettled(state.running.values());
+  } finally {
+    for (const lab of new Set([...state.idle, ...labsOf(state.running.keys())])) await work.stopLab(lab);
+  }
+  if (state.failure === undefined && !signal.aborted) return await finishNight(state, work);
 
-  const skip = (task: Task, why: string): void => {
-    pending.splice(pending.indexOf(task), 1);
-    skipped.push({ task, why });
-    watch.leftOut?.(task, why);
+  await saveInterruptedNight(state, work);
+  throw signal.aborted ? new InterruptedError() : state.failure?.error;
+}
+
+function initialState(night: Night, { tasks, nowMs = () => performance.now() }: NightWork): NightState {
+  const startedMs = nowMs();
+  return {
+    night: { ...night, endedAt: null, leftOut: [] },
+    pending: tasks.filter((task) => needsAttempt(night, task)),
+    running: new Map(),
+    skipped: [],
+    ready: readyLabs(tasks),
+    idle: new Set(),
+    elapsedSeconds: () => (nowMs() - startedMs) / 1000,
   };
-  const isSkipped = ({ cell, repeat }: Task): boolean =>
-    skipped.some(({ task }) => task.cell.key === cell.key && task.repeat === repeat);
-  /** Returns the tasks that can start now, and removes them from `pending`. */
-  const takeStartableTasks = (): Task[] => {
-    const starting: Task[] = [];
-    for (;;) {
-      const usedSeconds = (nowMs() - startedMs) / 1000;
-      const leftSeconds = work.budgetSeconds === undefined ? undefined : work.budgetSeconds - usedSeconds;
-      const labs = labsOf([...running.keys(), ...starting]);
-      const step = nextStep(pending, { ready, running: labs, leftSeconds }, work.fits);
-      if (step.kind === 'wait') return starting;
-      if (step.kind === 'skip') skip(step.task, step.why);
-      else {
-        pending.splice(pending.indexOf(step.task), 1);
-        starting.push(step.task);
-      }
+}
+
+/** Starts tasks and records their results, until no task is left or the night has to stop. */
+async function runTasks(state: NightState, work: NightWork, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    // After a failure, the runs that are under way still finish, and their results are saved.
+    const isStopping = signal.aborted || state.failure !== undefined;
+    const starting = isStopping ? [] : takeStartableTasks(state, work);
+    work.watch?.pending?.([...state.pending, ...starting]);
+    await stopUnusedLabs(state, work, starting);
+    for (const task of starting) begin(state, work, task, signal);
+    state.idle.clear();
+    if (state.running.size > 0) {
+      await recordEnd(state, work, await Promise.race(state.running.values()));
+      continue;
     }
-  };
-  const begin = (task: Task): void => {
-    const attempt = nextAttempt(night, task.cell.key, task.repeat) ?? maxAttempts;
-    watch.begun?.(task, attempt);
-    const ended = work.runOne(task, attempt, combinedSignal).then(
-      (result) => ({ task, attempt, result }),
-      (error: unknown) => ({ task, attempt, error }),
-    );
-    running.set(task, ended);
-  };
-  const recordEnd = async ({ task, attempt, result, error }: Ended): Promise<void> => {
-    running.delete(task);
-    idle.add(task.lab);
-    if (result === undefined) {
-      failure ??= { error };
-      pending.unshift(task);
-      return;
+    const confirming = isStopping ? [] : await confirmingTasks(state, work);
+    if (confirming.length === 0) return;
+    state.pending.push(...confirming);
+  }
+}
+
+/** Returns the tasks that can start now, and removes them from `pending`. */
+function takeStartableTasks(state: NightState, work: NightWork): Task[] {
+  const { pending, ready } = state;
+  const starting: Task[] = [];
+  for (;;) {
+    const usedSeconds = state.elapsedSeconds();
+    const leftSeconds = work.budgetSeconds === undefined ? undefined : work.budgetSeconds - usedSeconds;
+    const running = labsOf([...state.running.keys(), ...starting]);
+    const step = nextStep(pending, { ready, running, leftSeconds }, work.fits);
+    if (step.kind === 'wait') return starting;
+    if (step.kind === 'skip') skip(state, work, step.task, step.why);
+    else {
+      pending.splice(pending.indexOf(step.task), 1);
+      starting.push(step.task);
     }
-    const { run, outcome } = result;
-    night = {
-      ...night,
-      hostClass: result.hostClass ?? night.hostClass,
-      attempts: [...night.attempts, { cell: task.cell.key, repeat: task.repeat, attempt, run, outcome }],
-    };
-    if (result.hostClass !== null) ready.add(task.lab);
-    if (needsAttempt(task)) pending.unshift(task);
-    else if (result.isLabBroken)
-      for (const each of pending.filter(({ lab }) => lab === task.lab))
-        skip(each, `its cluster did not start: ${result.why ?? 'unknown reason'}`);
-    await work.save(night);
-    watch.ended?.(task, attempt, result);
-  };
-  const stopLab = async (lab: string): Promise<void> => {
+  }
+}
+
+function skip({ pending, skipped }: NightState, { watch }: NightWork, task: Task, why: string): void {
+  pending.splice(pending.indexOf(task), 1);
+  skipped.push({ task, why });
+  watch?.leftOut?.(task, why);
+}
+
+async function stopUnusedLabs(
+  { idle, running }: NightState,
+  work: NightWork,
+  starting: readonly Task[],
+): Promise<void> {
+  const used = labsOf([...running.keys(), ...starting]);
+  const unused = [...idle].filter((lab) => !used.includes(lab));
+  for (const lab of unused) {
     idle.delete(lab);
     await work.stopLab(lab);
-  };
+  }
+}
 
-  await work.save(night);
-  try {
-    for (;;) {
-      // After a failure, the runs that are under way still finish, and their results are saved.
-      const isStopping = combinedSignal.aborted || failure !== undefined;
-      const starting = isStopping ? [] : takeStartableTasks();
-      watch.pending?.([...pending, ...starting]);
-      const used = labsOf([...running.keys(), ...starting]);
-      for (const lab of [...idle]) if (!used.includes(lab)) await stopLab(lab);
-      for (const task of starting) begin(task);
-      idle.clear();
-      if (running.size === 0) {
-        if (isStopping) break;
-        const wanted = (await work.confirm?.(night)) ?? [];
-        const confirmingTasks = wanted.filter((task) => needsAttempt(task) && !isSkipped(task));
-        if (confirmingTasks.length === 0) break;
-        pending.push(...confirmingTasks);
-        continue;
-      }
-      await recordEnd(await Promise.race(running.values()));
-    }
-  } catch (error) {
-    failure ??= { error };
-    stop.abort(new InterruptedError());
-    await Promise.allSettled(running.values());
-  } finally {
-    for (const lab of new Set([...idle, ...labsOf(running.keys())])) await stopLab(lab);
+function begin(state: NightState, work: NightWork, task: Task, signal: AbortSignal): void {
+  const attempt = nextAttempt(state.night, task.cell.key, task.repeat) ?? maxAttempts;
+  work.watch?.begun?.(task, attempt);
+  const ended = work.runOne(task, attempt, signal).then(
+    (result) => ({ task, attempt, result }),
+    (error: unknown) => ({ task, attempt, error }),
+  );
+  state.running.set(task, ended);
+}
+
+async function recordEnd(
+  state: NightState,
+  work: NightWork,
+  { task, attempt, result, error }: Ended,
+): Promise<void> {
+  state.running.delete(task);
+  state.idle.add(task.lab);
+  if (result === undefined) {
+    state.failure ??= { error };
+    state.pending.unshift(task);
+    return;
   }
-  if (failure !== undefined || signal.aborted) {
-    const leftOut = countSkipped([
-      ...skipped.filter(isPlanned),
-      ...pending.map((task) => ({ task, why: 'the night was interrupted' })),
-    ]);
-    await work.save({ ...night, leftOut }).catch((error: unknown) => {
-      failure ??= { error };
-    });
-    if (signal.aborted) throw new InterruptedError();
-    throw failure?.error;
+  state.night = withAttempt(state.night, task, attempt, result);
+  if (result.hostClass !== null) state.ready.add(task.lab);
+  if (needsAttempt(state.night, task)) state.pending.unshift(task);
+  else if (result.isLabBroken) {
+    const why = `its cluster did not start: ${result.why ?? 'unknown reason'}`;
+    for (const each of state.pending.filter(({ lab }) => lab === task.lab)) skip(state, work, each, why);
   }
-  night = { ...night, endedAt: new Date().toISOString(), leftOut: countSkipped(skipped.filter(isPlanned)) };
-  await work.save(night);
-  return night;
+  await work.save(state.night);
+  work.watch?.ended?.(task, attempt, result);
+}
+
+function withAttempt(
+  night: Night,
+  { cell, repeat }: Task,
+  attempt: number,
+  { run, outcome, hostClass }: AttemptResult,
+): Night {
+  return {
+    ...night,
+    hostClass: hostClass ?? night.hostClass,
+    attempts: [...night.attempts, { cell: cell.key, repeat, attempt, run, outcome }],
+  };
+}
+
+/** Returns the extra runs that are still needed to judge the night. */
+async function confirmingTasks({ night, skipped }: NightState, work: NightWork): Promise<Task[]> {
+  const isSkipped = ({ cell, repeat }: Task): boolean =>
+    skipped.some(({ task }) => task.cell.key === cell.key && task.repeat === repeat);
+  const wanted = (await work.confirm?.(night)) ?? [];
+  return wanted.filter((task) => needsAttempt(night, task) && !isSkipped(task));
+}
+
+async function finishNight({ night, skipped }: NightState, work: NightWork): Promise<Night> {
+  const leftOut = countSkipped(skipped.filter(isPlanned));
+  const finished = { ...night, endedAt: new Date().toISOString(), leftOut };
+  await work.save(finished);
+  return finished;
+}
+
+/** Ignores an error while saving, so that it does not hide the reason why the night ended. */
+async function saveInterruptedNight({ night, skipped, pending }: NightState, work: NightWork): Promise<void> {
+  const notRun = pending.map((task) => ({ task, why: 'the night was interrupted' }));
+  const leftOut = countSkipped([...skipped.filter(isPlanned), ...notRun]);
+  await work.save({ ...night, leftOut }).catch(() => undefined);
+}
+
+function needsAttempt(night: Night, { cell, repeat }: Task): boolean {
+  return nextAttempt(night, cell.key, repeat) !== null;
+}
+
+function labsOf(tasks: Iterable<Task>): string[] {
+  return [...tasks].map(({ lab }) => lab);
 }

@@ -56,6 +56,23 @@ interface Variant {
   at: YamlPath;
 }
 
+interface VariantSettings {
+  /** The settings that nightly.yaml or the command line gives. */
+  explicit: NightCell['settings'];
+  /** All settings, defaults included. */
+  settings: Settings;
+}
+
+/** What applies to all variants of a night. */
+interface MatrixInput {
+  loaded: LoadedNightConfig;
+  choice: NightOverrides;
+  known: KnownParts;
+  exclusions: readonly Exclusion[];
+  /** The scenarios of each variant that does not list its own. */
+  commonScenarios: readonly Scenario[];
+}
+
 /**
  * Pairs each stack with each scenario. Skips pairs that do not apply, but throws if a stack's own
  * `scenarios:` lists such a pair.
@@ -63,59 +80,94 @@ interface Variant {
  *   named
  */
 export function nightMatrix(loaded: LoadedNightConfig, choice: NightOverrides, known: KnownParts): Matrix {
-  const { config, lineOf } = loaded;
   const variants = chosenVariants(loaded, choice, known);
   const inFile = chosenVariants(loaded, {}, known);
   refuseUnusedSettings(loaded, choice, variants, inFile);
   const exclusions = exclusionsFor(loaded, choice, known, inFile);
-  const scenarioAt = (name: string, where: string): Scenario =>
-    named('scenario', name, known.scenarios, `${where}: `);
-  const forAllStacks =
-    choice.scenarios?.map((name) => scenarioAt(name, '--scenarios')) ??
-    (config.scenarios ?? known.scenarios.map(({ name }) => name)).map((name, i) =>
-      scenarioAt(name, lineOf(['scenarios', i])),
-    );
+  const commonScenarios = commonScenariosOf(loaded, choice, known);
+  const input = { loaded, choice, known, exclusions, commonScenarios };
+  const rows = variants.map((variant) => rowOf(variant, input));
+  return { cells: rows.flatMap((row) => row.cells), without: rows.flatMap((row) => row.without) };
+}
 
-  const matrix: Matrix = { cells: [], without: [] };
-  for (const variant of variants) {
-    const { entry, stack, edition, label, at } = variant;
-    const variantFields = { stack: stack.name, edition, label };
-    const { explicit, settings } = settingsOf(loaded, choice, variant);
-    ensureImage(stack, edition, known.provider, lineOf([...at, 'edition']));
-    const refusal = refusalOf(known.provider, { stack, edition, settings });
-    if (refusal !== undefined) {
-      const isNamedByUser = (choice.stacks ?? config.stacks) !== undefined;
-      if (isNamedByUser) throw refusal;
-      const cell = cellKey({ ...variantFields, scenario: '*' });
-      matrix.without.push({ cell, why: refusal.message, isUnsupported: true });
+function commonScenariosOf(
+  { config, lineOf }: LoadedNightConfig,
+  choice: NightOverrides,
+  known: KnownParts,
+): Scenario[] {
+  if (choice.scenarios !== undefined)
+    return choice.scenarios.map((name) => scenarioNamed(name, known, '--scenarios'));
+  const names = config.scenarios ?? known.scenarios.map(({ name }) => name);
+  return names.map((name, i) => scenarioNamed(name, known, lineOf(['scenarios', i])));
+}
+
+function scenarioNamed(name: string, known: KnownParts, where: string): Scenario {
+  return named('scenario', name, known.scenarios, `${where}: `);
+}
+
+/** Returns the part of the matrix that belongs to one variant. */
+function rowOf(variant: Variant, input: MatrixInput): Matrix {
+  const { loaded, choice, known } = input;
+  const { stack, edition, label, at } = variant;
+  const values = settingsOf(loaded, choice, variant);
+  ensureImage(stack, edition, known.provider, loaded.lineOf([...at, 'edition']));
+  const refusal = refusalOf(known.provider, { stack, edition, settings: values.settings });
+  if (refusal === undefined) return pairWithScenarios(variant, values, input);
+
+  const isNamedByUser = (choice.stacks ?? loaded.config.stacks) !== undefined;
+  if (isNamedByUser) throw refusal;
+  const cell = cellKey({ stack: stack.name, edition, label, scenario: '*' });
+  return { cells: [], without: [{ cell, why: refusal.message, isUnsupported: true }] };
+}
+
+function pairWithScenarios(
+  variant: Variant,
+  { explicit, settings }: VariantSettings,
+  { loaded, choice, known, exclusions, commonScenarios }: MatrixInput,
+): Matrix {
+  const { entry, stack, edition, label, at } = variant;
+  const lineOfScenario = (i: number): string => loaded.lineOf([...at, 'scenarios', i]);
+  const listed = entry.scenarios?.map((name, i) => scenarioNamed(name, known, lineOfScenario(i)));
+  // If the entry lists its own scenarios, --scenarios can only narrow that list.
+  const wanted = listed?.filter(({ name }) => choice.scenarios?.includes(name) ?? true) ?? commonScenarios;
+  const repeats = choice.repeats ?? entry.repeats ?? loaded.config.repeats;
+
+  const row: Matrix = { cells: [], without: [] };
+  for (const scenario of new Set(wanted)) {
+    const names = { stack: stack.name, edition, label, scenario: scenario.name };
+    const key = cellKey(names);
+    const exclusion = exclusions.find((each) => excludes(each, names));
+    if (exclusion !== undefined) {
+      row.without.push({ cell: key, why: `excluded at ${exclusion.line}`, isExcluded: true });
       continue;
     }
-    const listed = entry.scenarios?.map((name, i) => scenarioAt(name, lineOf([...at, 'scenarios', i])));
-    // If the entry lists its own scenarios, --scenarios can only narrow that list.
-    const wanted = listed?.filter(({ name }) => choice.scenarios?.includes(name) ?? true) ?? forAllStacks;
-    const repeats = choice.repeats ?? entry.repeats ?? config.repeats;
-    for (const scenario of new Set(wanted)) {
-      const { name } = scenario;
-      const key = cellKey({ ...variantFields, scenario: name });
-      const exclusion = exclusions.find((each) => excludes(each, { ...variantFields, scenario: name }));
-      if (exclusion !== undefined) {
-        matrix.without.push({ cell: key, why: `excluded at ${exclusion.line}`, isExcluded: true });
-        continue;
-      }
-      const unsupportedReason = whyUnsupported(known.provider, scenario.needs);
-      const why =
-        unsupportedReason ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
-      if (why !== undefined && listed !== undefined)
-        throw new UsageError(
-          `${lineOf([...at, 'scenarios', listed.indexOf(scenario)])}: ${name} does not apply to ${variantNameOf(variantFields)}: ${why}`,
-          'remove it here, or list it under the top-level `scenarios:`, where combinations that do not apply are skipped',
-        );
-      const cell = { key, ...variantFields, scenario: name, settings: explicit, repeats };
-      if (why === undefined) matrix.cells.push({ cell, stack, scenario, settings });
-      else matrix.without.push({ cell: key, why, ...(unsupportedReason && { isUnsupported: true }) });
+    const obstacle = obstacleTo(scenario, known.provider, { stack, edition, settings });
+    if (obstacle === undefined) {
+      const cell = { key, ...names, settings: explicit, repeats };
+      row.cells.push({ cell, stack, scenario, settings });
+    } else if (listed === undefined) {
+      row.without.push({ cell: key, ...obstacle });
+    } else {
+      const line = lineOfScenario(listed.indexOf(scenario));
+      throw new UsageError(
+        `${line}: ${scenario.name} does not apply to ${nameOf(variant)}: ${obstacle.why}`,
+        'remove it here, or list it under the top-level `scenarios:`, where combinations that do not apply are skipped',
+      );
     }
   }
-  return matrix;
+  return row;
+}
+
+/** Returns why a scenario cannot run on a cluster; undefined if it can. */
+function obstacleTo(
+  scenario: Scenario,
+  provider: KnownParts['provider'],
+  cluster: { stack: Stack; edition: Edition; settings: Settings },
+): { why: string; isUnsupported?: true } | undefined {
+  const unsupported = whyUnsupported(provider, scenario.needs);
+  if (unsupported !== undefined) return { why: unsupported, isUnsupported: true };
+  const why = whyNoLoad(cluster.stack, cluster.settings) ?? scenario.unsuited?.(cluster);
+  return why === undefined ? undefined : { why };
 }
 
 function exclusionsFor(
@@ -211,7 +263,7 @@ function settingsOf(
   { config, lineOf }: LoadedNightConfig,
   choice: NightOverrides,
   { entry, stack, edition, at }: Variant,
-): { explicit: NightCell['settings']; settings: Settings } {
+): VariantSettings {
   const stackHas = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
   const fromCli = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => stackHas(name)));
   const overrides = {

@@ -38,15 +38,26 @@ export interface ControlState {
   readonly time?: VirtualTime | undefined;
 }
 
+/** One connection to the control socket, with everything that ends when it closes. */
+interface ControlClient {
+  readonly socket: Socket;
+  readonly send: (message: Message) => void;
+  /** The function that stops each observer, by the observer's id. */
+  readonly observers: Map<number, () => void>;
+  /** The ids of the captures that this client has started. */
+  readonly captures: Set<string>;
+  /** Set once the client takes part in virtual time. */
+  participant?: Participant;
+}
+
+type RequestFor<Op extends Request['op']> = Extract<Request, { op: Op }>;
+
 /**
  * Serves one control client until it disconnects. Its observers and captures end then; its rules stay until
  * they expire.
  */
 export function serveControl(shared: ControlState, socket: Socket): void {
-  const { fabric, fencing, config } = shared;
-  const observers = new Map<number, () => void>();
-  const captures = new Set<string>();
-  let participant: Participant | undefined;
+  const { fabric } = shared;
   const send = (message: Message): void => {
     if (socket.destroyed) return;
     if ('observer' in message) shared.time?.notify();
@@ -54,50 +65,7 @@ export function serveControl(shared: ControlState, socket: Socket): void {
     if (socket.writableLength > maxReplyBytes)
       socket.destroy(new Error('the client is not reading its replies'));
   };
-  const answer = async (request: Request): Promise<unknown> => {
-    switch (request.op) {
-      case 'hello':
-        return { pid: process.pid, config };
-      case 'ports':
-        return portStates(fabric);
-      case 'fencings':
-        return fencing.fencings();
-      case 'rules':
-        return activeRules(fabric);
-      case 'addRule':
-        return addRule(fabric, request.rule);
-      case 'removeRule':
-        return removeRule(fabric, request.rule);
-      case 'observe':
-        observers.get(request.observer)?.();
-        observers.set(request.observer, startObserver(shared, socket, request, send));
-        return null;
-      case 'stopObserving':
-        observers.get(request.observer)?.();
-        observers.delete(request.observer);
-        return null;
-      case 'startCapture': {
-        const capture = await startCapture(segmentNamed(fabric, request.network), request.file);
-        const id = `c${++shared.lastCapture}`;
-        shared.captures.set(id, capture);
-        captures.add(id);
-        if (socket.destroyed) await stopCapture(shared, id);
-        return id;
-      }
-      case 'stopCapture':
-        return await stopCapture(shared, request.capture);
-      case 'takePart':
-        if (shared.time === undefined) return null;
-        participant ??= shared.time.join();
-        return { clockFile: shared.time.clockFile };
-      case 'sleep':
-        await participant?.sleep(request.untilMs ?? Infinity, request.paced);
-        return null;
-      case 'wake':
-        participant?.wake();
-        return null;
-    }
-  };
+  const client: ControlClient = { socket, send, observers: new Map(), captures: new Set() };
   const onLine = (line: string): void => {
     // Ignore lines that follow a request without an id, which closes the connection (see below).
     if (!socket.writable) return;
@@ -108,7 +76,7 @@ export function serveControl(shared: ControlState, socket: Socket): void {
       if (id === 0) socket.destroySoon();
       return;
     }
-    answer(request).then(
+    answer(shared, client, request).then(
       (result) => {
         send({ reply: request.id, result });
       },
@@ -122,13 +90,77 @@ export function serveControl(shared: ControlState, socket: Socket): void {
     fabric.log(`control: ${error.message}`);
   });
   socket.on('close', () => {
-    participant?.leave();
-    for (const stop of observers.values()) stop();
-    for (const id of captures)
-      stopCapture(shared, id).catch((error: unknown) => {
-        fabric.log(`control: ${messageOf(error)}`);
-      });
+    release(shared, client);
   });
+}
+
+async function answer(shared: ControlState, client: ControlClient, request: Request): Promise<unknown> {
+  const { fabric, fencing, config } = shared;
+  switch (request.op) {
+    case 'hello':
+      return { pid: process.pid, config };
+    case 'ports':
+      return portStates(fabric);
+    case 'fencings':
+      return fencing.fencings();
+    case 'rules':
+      return activeRules(fabric);
+    case 'addRule':
+      return addRule(fabric, request.rule);
+    case 'removeRule':
+      return removeRule(fabric, request.rule);
+    case 'observe':
+      stopObserver(client, request.observer);
+      client.observers.set(request.observer, startObserver(shared, client, request));
+      return null;
+    case 'stopObserving':
+      stopObserver(client, request.observer);
+      return null;
+    case 'startCapture':
+      return await startCaptureFor(shared, client, request);
+    case 'stopCapture':
+      return await stopCapture(shared, request.capture);
+    case 'takePart':
+      return joinVirtualTime(shared, client);
+    case 'sleep':
+      await client.participant?.sleep(request.untilMs ?? Infinity, request.paced);
+      return null;
+    case 'wake':
+      client.participant?.wake();
+      return null;
+  }
+}
+
+/** Ends everything that belongs to a client that has disconnected. */
+function release(shared: ControlState, { participant, observers, captures }: ControlClient): void {
+  participant?.leave();
+  for (const stop of observers.values()) stop();
+  for (const id of captures)
+    stopCapture(shared, id).catch((error: unknown) => {
+      shared.fabric.log(`control: ${messageOf(error)}`);
+    });
+}
+
+/** Returns the file from which the client reads the virtual clock; null if the lab runs in real time. */
+function joinVirtualTime({ time }: ControlState, client: ControlClient): { clockFile: string } | null {
+  if (time === undefined) return null;
+  client.participant ??= time.join();
+  return { clockFile: time.clockFile };
+}
+
+/** Returns the id of the new capture. */
+async function startCaptureFor(
+  shared: ControlState,
+  client: ControlClient,
+  { network, file }: RequestFor<'startCapture'>,
+): Promise<string> {
+  const capture = await startCapture(segmentNamed(shared.fabric, network), file);
+  const id = `c${++shared.lastCapture}`;
+  shared.captures.set(id, capture);
+  client.captures.add(id);
+  // The client may have disconnected while the file was being opened.
+  if (client.socket.destroyed) await stopCapture(shared, id);
+  return id;
 }
 
 /** Stops a capture and forgets it; returns null if no capture has this id. */
@@ -141,11 +173,15 @@ async function stopCapture(shared: ControlState, id: string) {
   return { file, frames };
 }
 
+function stopObserver({ observers }: ControlClient, id: number): void {
+  observers.get(id)?.();
+  observers.delete(id);
+}
+
 function startObserver(
   { fabric, fencing }: ControlState,
-  socket: Socket,
-  { observer, filter }: Extract<Request, { op: 'observe' }>,
-  send: (message: Message) => void,
+  { socket, send }: ControlClient,
+  { observer, filter }: RequestFor<'observe'>,
 ): () => void {
   let missed = 0;
   const reportMissed = (): void => {

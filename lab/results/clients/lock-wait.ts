@@ -31,6 +31,9 @@ const nextAttemptMs = 15_000;
 /** nfsd's grace period if nfs.conf does not set one. */
 const defaultGraceSeconds = 90;
 
+const calculated = 'calculated from the setting';
+const stoppedAgain = 'the service stopped again';
+
 /** A time in which the service was down, as the stalls of the writers show. */
 interface Downtime {
   fromMs: number;
@@ -104,62 +107,110 @@ function downtimesIn(windows: readonly Window[]): Downtime[] {
   });
 }
 
-function phasesOf(
-  { startMs, endMs, open }: WaitPeriod,
-  downtimes: readonly Downtime[],
-  record: Pick<RunRecord, 'settings' | 'events' | 'locks'>,
-): Phase[] {
-  const { settings, events } = record;
-  const phases: Phase[] = [];
-  let fromMs = startMs;
-  const lastEvidence = open ? 'the run ended' : 'a request for the lock was answered';
-  const add = (name: PhaseName, untilMs: number, evidence: string, governedBy?: string): void => {
-    const toMs = Math.min(untilMs, endMs);
-    if (toMs <= fromMs) return;
-    phases.push({
-      name,
-      seconds: (Math.round(toMs - startMs) - Math.round(fromMs - startMs)) / 1000,
-      observed: evidence !== calculated,
-      startMs: fromMs,
-      endMs: toMs,
-      includes: [],
-      evidence,
-      uncertaintyMs: 0,
-      ...(governedBy === undefined ? {} : { governedBy }),
-    });
-    fromMs = toMs;
-  };
-  const { seconds: graceSeconds, setting: grace } = gracePeriodOf(settings);
+type LockRecord = Pick<RunRecord, 'settings' | 'events' | 'locks'>;
 
-  const overlapping = downtimes.filter((each) => each.toMs > startMs && each.fromMs < endMs);
-  for (const [i, { fromMs: downMs, toMs, governedBy, restarted, reconnectedMs }] of overlapping.entries()) {
-    const again = i > 0;
-    const nextMs = overlapping[i + 1]?.fromMs ?? endMs;
-    if (downMs - fromMs > maxNormalReplyMs) add('unexplained', downMs, 'the service stopped');
-    add(again ? 'away-again' : 'away', toMs, 'the writes of the clients stalled', governedBy);
-    // If locks worked as soon as the clients had reconnected, the grace period did not delay them.
-    if (!open && endMs < reconnectedMs + 1000) add('reconnect', reconnectedMs, 'the clients reconnected');
-    const sawGrace = events.some(
-      ({ kind, atMs }) => kind === 'grace-begun' && atMs >= downMs && atMs < nextMs,
-    );
-    if (restarted || (sawGrace && nextMs - toMs > nextAttemptMs)) {
-      const graceEndMs = Math.min(toMs + graceSeconds * 1000, graceRuledOutMs(toMs, record));
-      const cause = again && governedBy !== undefined ? `${governedBy}, ${grace}` : grace;
-      const isStoppedAgain = nextMs < endMs;
-      const isCutShort = isStoppedAgain && nextMs < graceEndMs;
-      const observedEnd = isStoppedAgain ? 'the service stopped again' : lastEvidence;
-      add(
-        gracePhaseName(again, isCutShort),
-        Math.min(graceEndMs, nextMs),
-        graceEndMs < nextMs ? calculated : observedEnd,
-        cause,
-      );
+/** A phase of which only the end is known. It begins where the previous one ends, and may be empty. */
+interface PhaseEnd {
+  name: PhaseName;
+  untilMs: number;
+  evidence: string;
+  governedBy?: string | undefined;
+}
+
+/** A downtime, and its place within a lock wait. */
+interface Interruption extends Downtime {
+  /** False for the first downtime of the wait. */
+  isRepeated: boolean;
+  /** When the next downtime begins, or else when the wait ends. */
+  nextMs: number;
+}
+
+function phasesOf(wait: WaitPeriod, downtimes: readonly Downtime[], record: LockRecord): Phase[] {
+  const phases: Phase[] = [];
+  let reachedMs = wait.startMs;
+  const add = (end: PhaseEnd): void => {
+    const toMs = Math.min(end.untilMs, wait.endMs);
+    if (toMs <= reachedMs) return;
+    phases.push(phaseOf(end, { startMs: reachedMs, endMs: toMs }, wait));
+    reachedMs = toMs;
+  };
+
+  for (const interruption of interruptionsOf(wait, downtimes)) {
+    const { fromMs, nextMs } = interruption;
+    if (fromMs - reachedMs > maxNormalReplyMs)
+      add({ name: 'unexplained', untilMs: fromMs, evidence: 'the service stopped' });
+    for (const end of recoveryFrom(interruption, wait, record)) add(end);
+    if (nextMs < wait.endMs) {
+      const name = nextMs - reachedMs <= nextAttemptMs ? 'lock-retry' : 'unexplained';
+      add({ name, untilMs: nextMs, evidence: stoppedAgain });
     }
-    const gap = nextMs - fromMs <= nextAttemptMs ? 'lock-retry' : 'unexplained';
-    if (nextMs < endMs) add(gap, nextMs, 'the service stopped again');
   }
-  if (!open && endMs - fromMs <= nextAttemptMs) add('lock-retry', endMs, lastEvidence);
+  if (!wait.open && wait.endMs - reachedMs <= nextAttemptMs)
+    add({ name: 'lock-retry', untilMs: wait.endMs, evidence: evidenceOfEnd(wait) });
   return phases;
+}
+
+function phaseOf({ name, evidence, governedBy }: PhaseEnd, { startMs, endMs }: Period, wait: Period): Phase {
+  return {
+    name,
+    // Both ends are rounded from the start of the wait, so that rounding errors do not add up.
+    seconds: (Math.round(endMs - wait.startMs) - Math.round(startMs - wait.startMs)) / 1000,
+    observed: evidence !== calculated,
+    startMs,
+    endMs,
+    includes: [],
+    evidence,
+    uncertaintyMs: 0,
+    ...(governedBy === undefined ? {} : { governedBy }),
+  };
+}
+
+function interruptionsOf({ startMs, endMs }: Period, downtimes: readonly Downtime[]): Interruption[] {
+  const overlapping = downtimes.filter(({ fromMs, toMs }) => toMs > startMs && fromMs < endMs);
+  return overlapping.map((downtime, i) => ({
+    ...downtime,
+    isRepeated: i > 0,
+    nextMs: overlapping[i + 1]?.fromMs ?? endMs,
+  }));
+}
+
+/** Returns the phases from the start of a downtime until the server grants locks again. */
+function recoveryFrom(interruption: Interruption, wait: WaitPeriod, record: LockRecord): PhaseEnd[] {
+  const { toMs, reconnectedMs, governedBy, isRepeated } = interruption;
+  const name = isRepeated ? 'away-again' : 'away';
+  const ends: PhaseEnd[] = [
+    { name, untilMs: toMs, evidence: 'the writes of the clients stalled', governedBy },
+  ];
+  // If locks worked as soon as the clients had reconnected, the grace period did not delay them.
+  if (!wait.open && wait.endMs < reconnectedMs + 1000)
+    ends.push({ name: 'reconnect', untilMs: reconnectedMs, evidence: 'the clients reconnected' });
+  if (hasGracePeriod(interruption, record)) ends.push(graceAfter(interruption, wait, record));
+  return ends;
+}
+
+function hasGracePeriod({ fromMs, toMs, nextMs, restarted }: Interruption, { events }: LockRecord): boolean {
+  if (restarted) return true;
+  const sawGrace = events.some(({ kind, atMs }) => kind === 'grace-begun' && atMs >= fromMs && atMs < nextMs);
+  return sawGrace && nextMs - toMs > nextAttemptMs;
+}
+
+function graceAfter(interruption: Interruption, wait: WaitPeriod, record: LockRecord): PhaseEnd {
+  const { toMs, nextMs, governedBy, isRepeated } = interruption;
+  const { seconds, setting } = gracePeriodOf(record.settings);
+  const graceEndMs = Math.min(toMs + seconds * 1000, graceRuledOutMs(toMs, record));
+  const isStoppedAgain = nextMs < wait.endMs;
+  const isCutShort = isStoppedAgain && nextMs < graceEndMs;
+  const observedEnd = isStoppedAgain ? stoppedAgain : evidenceOfEnd(wait);
+  return {
+    name: gracePhaseName(isRepeated, isCutShort),
+    untilMs: Math.min(graceEndMs, nextMs),
+    evidence: graceEndMs < nextMs ? calculated : observedEnd,
+    governedBy: isRepeated && governedBy !== undefined ? `${governedBy}, ${setting}` : setting,
+  };
+}
+
+function evidenceOfEnd({ open }: WaitPeriod): string {
+  return open ? 'the run ended' : 'a request for the lock was answered';
 }
 
 function gracePeriodOf(settings: RunRecord['settings']): { seconds: number; setting: string } {
@@ -181,10 +232,7 @@ function gracePhaseName(isRepeated: boolean, isCutShort: boolean): PhaseName {
  * fail with ESTALE. For NFSv4, the kernel also reports its end; that of lockd, which serves NFSv3, is not
  * reported.
  */
-function graceRuledOutMs(
-  fromMs: number,
-  { settings, events, locks }: Pick<RunRecord, 'settings' | 'events' | 'locks'>,
-): number {
+function graceRuledOutMs(fromMs: number, { settings, events, locks }: LockRecord): number {
   const stale = locks?.tries.find(({ endMs, result }) => endMs > fromMs && result === 'ESTALE');
   const isReported = Number(settings['nfs.version']) >= 4;
   const last = events.findLast(({ kind, atMs }) => kind.startsWith('grace-') && atMs <= fromMs);
@@ -194,5 +242,3 @@ function graceRuledOutMs(
       : events.find(({ kind, atMs }) => kind === 'grace-ended' && atMs > fromMs);
   return Math.min(stale?.startMs ?? Infinity, isReported ? (ended?.atMs ?? Infinity) : Infinity);
 }
-
-const calculated = 'calculated from the setting';

@@ -33,11 +33,11 @@ interface Found {
   hasValidFile: boolean;
 }
 
-/**
- * A cache of what each run folder contained: a run, the reason why its record cannot be read, or undefined if
- * it has no record.
- */
-type Inspections = Map<string, Found | string | undefined>;
+/** What a run folder contains: a run, the reason why its record cannot be read, or no record (undefined). */
+type Inspection = Found | string | undefined;
+
+/** A cache of inspections, by the id of the run. */
+type Inspections = Map<string, Inspection>;
 
 export interface ReconcileOptions {
   /** If true (the default), keep the entries of the index without reading their folders again. */
@@ -60,11 +60,9 @@ export async function reconcile(
   const { entries: known, damaged } = await readIndex(folder);
   const entries: IndexEntry[] = [];
   const needSummaryFile: IndexEntry[] = [];
-  const fresh: IndexEntry[] = [];
   const unreadable: UnreadableRun[] = [];
   const notInIndex: Found[] = [];
-  let nights: Map<string, string> | undefined;
-  let inspectedCount = 0;
+  const inspect = cachingInspector(folder, inspections);
   for (const run of await runFolders(folder)) {
     if (run === except) continue;
     const entry = known.get(run);
@@ -72,41 +70,79 @@ export async function reconcile(
       entries.push(entry);
       continue;
     }
-    if (!inspections.has(run)) {
-      if (++inspectedCount % foldersPerTurn === 0) await setImmediate();
-      const night = async (): Promise<string | null> =>
-        (nights ??= await nightsOfRuns(folder)).get(run) ?? entry?.night ?? null;
-      inspections.set(run, await inspectFolder(folder, run, night));
-    }
-    const found = inspections.get(run);
+    const found = await inspect(run, entry);
     if (found === undefined) continue;
     if (typeof found === 'string') unreadable.push({ run, problem: found });
     else if (entry === undefined) notInIndex.push(found);
     else {
       const updated = { ...found.summary, sequence: entry.sequence };
       entries.push(updated);
-      if (!found.hasValidFile || found.storedSequence !== entry.sequence) needSummaryFile.push(updated);
+      if (needsSummaryFile(found, entry.sequence)) needSummaryFile.push(updated);
     }
   }
   entries.sort((a, b) => a.sequence - b.sequence);
-  notInIndex.sort(
-    (a, b) => (a.storedSequence ?? 0) - (b.storedSequence ?? 0) || (a.summary.id < b.summary.id ? -1 : 1),
-  );
-  let last = entries.at(-1)?.sequence ?? 0;
-  for (const { summary, storedSequence, hasValidFile } of notInIndex) {
-    last = Math.max(last + 1, storedSequence ?? 0);
-    const entry = { sequence: last, ...summary };
+  const added = numberAfter(entries, notInIndex);
+  return {
+    entries: [...entries, ...added.fresh],
+    needSummaryFile: [...needSummaryFile, ...added.needSummaryFile],
+    fresh: added.fresh,
+    unreadable,
+    damaged,
+  };
+}
+
+/** Gives the runs that the index lacks sequence numbers above those of `entries`, which must be sorted. */
+function numberAfter(
+  entries: readonly IndexEntry[],
+  notInIndex: readonly Found[],
+): Pick<Reconciled, 'fresh' | 'needSummaryFile'> {
+  const fresh: IndexEntry[] = [];
+  const needSummaryFile: IndexEntry[] = [];
+  let sequence = entries.at(-1)?.sequence ?? 0;
+  for (const found of notInIndex.toSorted(byStoredOrder)) {
+    sequence = Math.max(sequence + 1, found.storedSequence ?? 0);
+    const entry = { sequence, ...found.summary };
     fresh.push(entry);
-    if (!hasValidFile || storedSequence !== last) needSummaryFile.push(entry);
+    if (needsSummaryFile(found, sequence)) needSummaryFile.push(entry);
   }
-  return { entries: [...entries, ...fresh], needSummaryFile, fresh, unreadable, damaged };
+  return { fresh, needSummaryFile };
+}
+
+function byStoredOrder(a: Found, b: Found): number {
+  const difference = (a.storedSequence ?? 0) - (b.storedSequence ?? 0);
+  if (difference !== 0) return difference;
+  return a.summary.id < b.summary.id ? -1 : 1;
+}
+
+function needsSummaryFile({ hasValidFile, storedSequence }: Found, sequence: number): boolean {
+  return !hasValidFile || storedSequence !== sequence;
+}
+
+/** Returns a function that inspects the folder of a run, unless `inspections` already has the result. */
+function cachingInspector(
+  folder: string,
+  inspections: Inspections,
+): (run: string, entry: IndexEntry | undefined) => Promise<Inspection> {
+  let nights: Map<string, string> | undefined;
+  let inspectedCount = 0;
+  return async (run, entry) => {
+    if (inspections.has(run)) return inspections.get(run);
+    if (++inspectedCount % foldersPerTurn === 0) await setImmediate();
+    const nightOf = async (): Promise<string | null> => {
+      nights ??= await nightsOfRuns(folder);
+      return nights.get(run) ?? entry?.night ?? null;
+    };
+    const found = await inspectFolder(folder, run, nightOf);
+    inspections.set(run, found);
+    return found;
+  };
 }
 
 async function inspectFolder(
   folder: string,
   run: string,
   nightOf: () => Promise<string | null>,
-): Promise<Found | string | undefined> {
+): Promise<Inspection> {
   const bytes = recordBytes(folder, run);
   if (bytes === undefined) return undefined;
   const { sequence: storedSequence, summary } = readSummaryFile(folder, run, bytes);
