@@ -92,7 +92,8 @@ function cluster(values: Settings): ClusterModel {
  */
 const alertArrived: HealthCheck = async (lab, { active: [server = 'no server'], signal }) => {
   const { mailHost, mailUser, mailbox } = layout;
-  const [to, alert] = [`${mailUser}@${mailHost}`, `an alert about a takeover by ${server}`];
+  const to = `${mailUser}@${mailHost}`;
+  const alert = `an alert about a takeover by ${server}`;
   const command = `[ ! -r ${mailbox} ] || grep -a '^Subject: .* Takeover in progress at ' ${mailbox} | tail -n 1`;
   const arrived = await checkThat(`${to} received ${alert}`, `${to} did not receive ${alert}`, async () => {
     const last = (await lab.machine(mailHost).exec(command, { timeoutMs: 30_000, signal })).stdout.trim();

@@ -12,7 +12,8 @@ export const bothServersDown = usualScenario({
   needs: ['power'],
 
   async run(stage, first, second) {
-    const [powerCut, otherPowerCut] = [powerOff(), powerOff()];
+    const powerCut = powerOff();
+    const otherPowerCut = powerOff();
 
     await stage.window(
       {

@@ -2,7 +2,8 @@ import { cpuLimit } from '../lab/faults/cpu-limit.ts';
 import { duringFault } from './parts/recovery.ts';
 import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
-const [percent, forMs] = [5, 60_000];
+const percent = 5;
+const forMs = 60_000;
 
 export const cpuLimitScenario = scenarioWithoutTakeover({
   name: 'cpu-limit',

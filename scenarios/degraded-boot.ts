@@ -16,7 +16,8 @@ export const degradedBoot = usualScenario({
 
   async run(stage, server, peer) {
     const { bootAlone, fences } = stage.faultTargets();
-    const [peerPowerLoss, powerLoss] = [powerOff(), powerOff()];
+    const peerPowerLoss = powerOff();
+    const powerLoss = powerOff();
     await loseReplica(stage, peerPowerLoss, peer, { name: 'loss', title: `${peer} has no power` });
 
     const aloneMs = bootMs + bootAlone.waitMs;

@@ -20,7 +20,8 @@ export const quorumDeviceLoss = usualScenario({
 
   async run(stage, server) {
     const { quorumDevice = '', bootAlone } = stage.faultTargets();
-    const [devicePowerLoss, powerLoss] = [powerOff(), powerOff()];
+    const devicePowerLoss = powerOff();
+    const powerLoss = powerOff();
     await stage.window(
       { name: 'loss', title: 'the quorum device has no power', from: server, cause: 'none' },
       async () => {

@@ -3,7 +3,8 @@ import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { duringFault } from './parts/recovery.ts';
 import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
-const [latencyMs, forMs] = [1000, 40_000];
+const latencyMs = 1000;
+const forMs = 40_000;
 
 export const slowDiskScenario = scenarioWithoutTakeover({
   name: 'slow-disk',

@@ -24,7 +24,8 @@ export const staleStandby = usualScenario({
 
   async run(stage, server, standby) {
     const { replication, bootAlone } = stage.faultTargets();
-    const [cut, powerLoss] = [portCut(replication.tcpPort), powerOff()];
+    const cut = portCut(replication.tcpPort);
+    const powerLoss = powerOff();
     await loseReplica(stage, cut, standby, { name: 'cut', title: `${standby} is cut off from replication` });
     await stage.observe(unreplicatedMs);
 

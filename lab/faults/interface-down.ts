@@ -34,7 +34,8 @@ export function interfaceDown(nic: string, limits?: FaultTimeLimits): Fault {
 
 function faultForInterface(name: string, limits: FaultTimeLimits | undefined): Fault {
   const id = `interface-down-${name}`;
-  const [device, restoreFile] = [shellQuote(name), shellQuote(`${faultFolder}/${id}.batch`)];
+  const device = shellQuote(name);
+  const restoreFile = shellQuote(`${faultFolder}/${id}.batch`);
   const command = `[ -n "$(ip -o link show up dev ${device})" ] && echo up || echo down`;
   return guestFault(
     {

@@ -11,7 +11,8 @@ export function hostClassOf({ accelerator, host }: Pick<RunRecord, 'accelerator'
     const { mips, flushMs } = host;
     return mips === undefined ? virtual : `${virtual} / ${oneLine(mips)} MIPS / flush ${flushMs} ms`;
   }
-  const [cpu, cores] = [oneLine(host['cpu'] ?? ''), oneLine(host['cores'] ?? '')];
+  const cpu = oneLine(host['cpu'] ?? '');
+  const cores = oneLine(host['cores'] ?? '');
   const parts = [oneLine(accelerator), cpu, cores && `${cores} ${cores === '1' ? 'core' : 'cores'}`];
   return parts.map((part) => part || 'unknown').join(' / ');
 }

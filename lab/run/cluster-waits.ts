@@ -53,7 +53,9 @@ export async function waitForCluster<T>(
     const mayGiveUp = dueMs?.() === undefined || watch.loop?.interruptsService === true;
     return isOnlyRunningStep() && mayGiveUp ? watch.settlesAtMs(deadlineMs) : Infinity;
   };
-  let [polledMs, stateAtLastPoll, shown] = [0, watch.state, ''];
+  let polledMs = 0;
+  let stateAtLastPoll = watch.state;
+  let shown = '';
   const untilNextPoll = async (found: string): Promise<void> => {
     if (polledMs >= settlesAtMs()) throw abandonedWaitError(what, found, watch);
     if (found !== shown && dueMs?.() === undefined && watch.nowMs() - beganMs >= lullMs)

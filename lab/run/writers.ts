@@ -140,7 +140,8 @@ async function waitForAll(
   };
   const progress = (): string =>
     writers.map((writer) => (waitedFor.has(writer) ? writer.acknowledged : '')).join();
-  let [lastProgress, lastProgressMs] = [progress(), labClock.nowMs()];
+  let lastProgress = progress();
+  let lastProgressMs = labClock.nowMs();
   const between = async (found: string): Promise<void> => {
     whileWaiting?.(awaited, found);
     if (progress() !== lastProgress) [lastProgress, lastProgressMs] = [progress(), labClock.nowMs()];

@@ -62,7 +62,9 @@ const definitions: [name: string, description: string, schema: Setting['schema']
  * client, and load.
  */
 export const applicationSettings: readonly Setting[] = definitions.map(([name, description, schema]) => ({
-  ...{ name, description, schema },
+  name,
+  description,
+  schema,
   defaults: { period: '', current: '' },
   isOptional: true,
 }));

@@ -77,7 +77,8 @@ export function predict(
     };
   const work = earlier.map(({ awaySeconds, timing: own }) => awaySeconds - totalOf(own, 'likelySeconds'));
   const medianWork = median(work);
-  const [leastWork, mostWork] = [Math.min(...work), Math.max(...work)];
+  const leastWork = Math.min(...work);
+  const mostWork = Math.max(...work);
   const margin = Math.abs(medianWork) / (earlier.length + 1);
   const outage = Math.max(0, totalOf(timing, 'likelySeconds') + medianWork);
   const longestOutage = Math.max(0, most + mostWork + margin);

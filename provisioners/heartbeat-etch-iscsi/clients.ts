@@ -124,7 +124,8 @@ async function sessionHealth(
  * the data back.
  */
 async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health> {
-  const [token, path] = [hexToken('health', 16), `${mountPoint}/.health`];
+  const token = hexToken('health', 16);
+  const path = `${mountPoint}/.health`;
   const command = `echo ${token} > ${path} && sync ${path} && echo 3 > /proc/sys/vm/drop_caches && cat ${path}`;
   const messages = ['can write to its LUN and read it back', 'cannot use its LUN'] as const;
   const wrongContent = (stdout: string) => (stdout.trim() === token ? [] : ['the data read back is wrong']);

@@ -62,7 +62,8 @@ function onlyContinuesStall({ name, stalls, worst, startMs }: Window): boolean {
 /** The longest stall in words, with its window. Also names another window whose stall never ended. */
 export function stallText(record: RunRecord): string {
   const stalls = stallsOf(record);
-  const [worst, stuck] = [worstOf(stalls), stalls.find(({ open }) => open)];
+  const worst = worstOf(stalls);
+  const stuck = stalls.find(({ open }) => open);
   if (worst === undefined) return '–';
   const text = `${shortSeconds(worst.stallSeconds ?? 0)} ${worst.where}`;
   if (worst.open) return `at least ${text}`;

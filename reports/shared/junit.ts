@@ -50,7 +50,8 @@ export function withoutAttachments(text: string): string {
 }
 
 function totals({ name, time }: Timed, cases: readonly TestCase[]): Record<string, string | number> {
-  const [failures, errors] = [count(cases, 'failure'), count(cases, 'error')];
+  const failures = count(cases, 'failure');
+  const errors = count(cases, 'error');
   return { name, tests: cases.length, failures, errors, time };
 }
 

@@ -216,7 +216,8 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
 /** @param pair the server that was active at the start, and the other one */
 function situationsOf(pair: readonly ServerState[]): Situation[] {
   const up = pair.filter(({ power }) => power === 'up');
-  const [serverRoles, defects] = [up.map(roleOf), up.map(defectOf)];
+  const serverRoles = up.map(roleOf);
+  const defects = up.map(defectOf);
   const holds: Record<Situation, boolean> = {
     // `whole` is the stored name for a cluster with its original roles and a healthy active server.
     whole: serverRoles[0] === 'active' && serverRoles[1] === 'standby' && up.slice(0, 1).every(isUntroubled),

@@ -52,7 +52,8 @@ export async function removeHome(home: string): Promise<void> {
  * @throws HostError, e.g. if the disk is full
  */
 export async function copyFrozen(name: string, fromHome: string, toHome: string): Promise<void> {
-  const [from, to] = [labDirectory(fromHome, name), labDirectory(toHome, name)];
+  const from = labDirectory(fromHome, name);
+  const to = labDirectory(toHome, name);
   try {
     const saved = await readdir(join(from, 'snapshots'), { recursive: true, withFileTypes: true });
     const files = saved
@@ -60,7 +61,8 @@ export async function copyFrozen(name: string, fromHome: string, toHome: string)
       .map((each) => relative(from, join(each.parentPath, each.name)));
     const inspection = existsSync(join(from, healthyFile)) ? [healthyFile] : [];
     for (const file of [...files, ...inspection, 'machines.json', 'lab.json']) {
-      const [source, target] = [join(from, file), join(to, file)];
+      const source = join(from, file);
+      const target = join(to, file);
       await makeFolder(dirname(target), { mode: 0o700 });
       await link(source, target).catch(() => copyFile(source, target, constants.COPYFILE_FICLONE));
     }

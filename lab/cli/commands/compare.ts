@@ -109,7 +109,8 @@ async function loadAndCompareNights(
     const runIds = new Set(night.attempts.map(({ run }) => run));
     return { night, runs: runs.filter(({ id }) => runIds.has(id)) };
   };
-  const [first, second] = [withRuns(a), withRuns(b)];
+  const first = withRuns(a);
+  const second = withRuns(b);
   // Read one record per set of software versions (`versionsDigest`), or none if all runs used the same
   // versions.
   const runOfDigest = new Map([...first.runs, ...second.runs].map((run) => [run.versionsDigest, run.id]));

@@ -72,7 +72,8 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
   const here = (await readdir(home).catch(() => [])).map((name) => join(home, name));
   const vagrantLabs = (await knownVagrantLabs()).map(({ directory }) => directory).filter(existsSync);
   for (const directory of new Set([...here, ...vagrantLabs])) {
-    const [itsHome, name] = [dirname(directory), basename(directory)];
+    const itsHome = dirname(directory);
+    const name = basename(directory);
     try {
       if (!(await mayBeRunning(itsHome, name))) continue;
       await takeDown(itsHome, name, false);

@@ -254,7 +254,8 @@ export function stackRuns(stack: Stack, runs: readonly RunSummary[]) {
   const { name, title, article = null } = stack;
   const editions = stack.editions.map((edition) => {
     const editionRuns = runs.filter((run) => run.stack === name && run.edition === edition);
-    const [newestPass, newestFail] = [newest(editionRuns, 'pass'), newest(editionRuns, 'fail')];
+    const newestPass = newest(editionRuns, 'pass');
+    const newestFail = newest(editionRuns, 'fail');
     const ran = newestPass !== null || newestFail !== null;
     return { edition, platform: stack.platform(edition).name, ran, newestPass, newestFail };
   });

@@ -88,7 +88,11 @@ type StandaloneFlags = Partial<
 function standaloneOf(flags: StandaloneFlags): Standalone | undefined {
   const { memory, cpus, clients, servers, network, disk } = flags;
   const chosen = {
-    ...{ memory, cpus, clients, servers, network: network?.replace(/\.0\/24$/, '') },
+    memory,
+    cpus,
+    clients,
+    servers,
+    network: network?.replace(/\.0\/24$/, ''),
     client_prefix: flags.clientPrefix,
     host_access: flags.hostAccess && 'on',
     console: flags.console && 'on',

@@ -55,7 +55,8 @@ export async function runHunt(hunt: Hunt, context: HuntContext): Promise<void> {
   // A merged hunt gets its full time again, to search what its missing shards should have searched.
   if (hunt.missingShards !== undefined) hunt.seconds = 0;
   delete hunt.missingShards;
-  const [beganMs, earlierSeconds] = [performance.now(), hunt.seconds];
+  const beganMs = performance.now();
+  const earlierSeconds = hunt.seconds;
   const tries: (Try | undefined)[] = [];
   let tryNumber = 0;
   hunt.isComplete = false;

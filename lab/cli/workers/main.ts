@@ -11,7 +11,8 @@ await work(async ({ spec, twin: twinFacts, scenario: { name, file } }, signal) =
   const { env, stdin, stdout, stderr } = process;
   const context = { cwd: process.cwd(), env, stdin, stdout, stderr, signal, exitWith: () => undefined };
   const { stack, ownStack } = await stackFrom(spec.ownStack?.file ?? spec.stack, context);
-  const [planHashNow, planHashAtStart] = [ownStack?.plan, spec.ownStack?.plan];
+  const planHashNow = ownStack?.plan;
+  const planHashAtStart = spec.ownStack?.plan;
   if (planHashNow !== planHashAtStart) throw changedFileError(ownStack?.file);
   const scenario = file === undefined ? scenarioNamed(name) : await loadScenario(file.path);
   if (scenarioFiles.get(scenario)?.changedMs !== file?.changedMs) throw changedFileError(file?.path);

@@ -185,7 +185,8 @@ export const staticArpEntry = ruleFor((look, stall) => {
   ] as const;
   if (!isUnanswered(look, stall)) return undefined;
   for (const [machine, peer, address] of ends) {
-    const [{ neighbour = [], path = [] }, ofPeer] = [answersOf(look, machine), answersOf(look, peer)];
+    const { neighbour = [], path = [] } = answersOf(look, machine);
+    const ofPeer = answersOf(look, peer);
     const direct = path
       .map((line) => line.split(' ', 3).join(' '))
       .find((line) => line.startsWith(`${address} dev `));
@@ -249,10 +250,8 @@ export const changedExport = ruleFor((look, { client }) => {
       : `${server} no longer has the export ${path} ${clients}, and answers with ${error}`;
   }
   const wordsNow = exportOf(replacement).words;
-  const [gained, lost] = [
-    wordsNow.filter((word) => !words.includes(word)),
-    words.filter((word) => !wordsNow.includes(word)),
-  ];
+  const gained = wordsNow.filter((word) => !words.includes(word));
+  const lost = words.filter((word) => !wordsNow.includes(word));
   // An export without its fsid has other file handles too.
   const changed = [...gained, ...lost.filter((word) => word.startsWith('fsid='))];
   const error = errors.find((each) => changed.some((word) => optionsBehind[each]?.test(word)));
@@ -280,7 +279,8 @@ export const unwritableFileSystem = ruleFor((look, { inspections }) => {
   const errorExcept = (other: RegExp): string | undefined =>
     look.errors.find((each) => !unrelatedError.test(each) && !other.test(each));
   const full = linesOf(look, server, 'full').find((each) => mountPoints.includes(each));
-  const [whenFull, whenReadOnly] = [errorExcept(/^EROFS$/), errorExcept(/^E(?:NOSPC|DQUOT)$/)];
+  const whenFull = errorExcept(/^EROFS$/);
+  const whenReadOnly = errorExcept(/^E(?:NOSPC|DQUOT)$/);
   if (full !== undefined && whenFull !== undefined)
     return `${full} on ${server} is full, and writes fail with ${whenFull}`;
   const readOnly = linesOf(look, server, 'mount')

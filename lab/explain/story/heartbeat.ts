@@ -25,7 +25,8 @@ function differentGroup(
   const { node: peer = node, value: released = value } =
     before(run, atMs, { kind: 'release-begun', subject }) ?? {};
   if (peer === node || value === released) return undefined;
-  const [own, others] = [value.split(' '), released.split(' ')];
+  const own = value.split(' ');
+  const others = released.split(' ');
   const added = own.filter((each) => !others.includes(each));
   const lacking = others.filter((each) => !own.includes(each));
   if (added.length > 0) return `haresources of ${node} has ${added.join(' ')}, unlike that of ${peer}`;

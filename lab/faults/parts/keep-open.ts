@@ -23,7 +23,9 @@ export function keepOpen(
   const held = `[ ! -s ${pidFile} ] || for child in $(pgrep -P "$(cat ${pidFile})"); do readlink /proc/$child/fd/3; done`;
   return guestFault(
     {
-      ...{ name, title, id: name },
+      name,
+      title,
+      id: name,
       mustRun: { what: `the file system ${mountPoint}`, command: find },
       inject: `setsid ${program} "$(${find})" </dev/null >/dev/null 2>&1 &\necho $! >${pidFile}`,
       heal: `[ ! -s ${pidFile} ] || { kill -s KILL -- -"$(cat ${pidFile})" 2>/dev/null; rm -f ${pidFile}; }`,

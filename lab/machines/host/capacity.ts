@@ -42,7 +42,8 @@ const sampleMs = 250;
 /** Returns how many of the cores available to this process are idle. Samples the CPU load for 250 ms. */
 export async function freeCores(): Promise<number> {
   const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle + times.nice, 0);
-  const [beforeMs, beganMs] = [idleMs(), performance.now()];
+  const beforeMs = idleMs();
+  const beganMs = performance.now();
   await pause(sampleMs);
   // Some sandboxes always report an idle time of 0. Assume that all cores are free there.
   const idle = beforeMs === 0 ? Infinity : (idleMs() - beforeMs) / (performance.now() - beganMs);

@@ -54,7 +54,8 @@ export async function diagnoseLibvirt(
   vagrant: VagrantDiagnosis,
   thorough = true,
 ): Promise<VagrantDiagnosis> {
-  const [virsh, program] = [findProgram('virsh', path), findProgram('vagrant', path)];
+  const virsh = findProgram('virsh', path);
+  const program = findProgram('vagrant', path);
   const obstacles = virsh === undefined ? [noVirsh] : [];
   if (program === undefined) return { ...vagrant, further: [...obstacles, noPlugin] };
   if (!vagrant.usable) return { ...vagrant, further: obstacles };

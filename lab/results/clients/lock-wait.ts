@@ -94,7 +94,8 @@ function waitStartMs(askedMs: number, answeredMs: number, windows: readonly Wind
 function downtimesIn(windows: readonly Window[]): Downtime[] {
   return windows.flatMap(({ phases }): Downtime[] => {
     const serverPhases = phases.filter(({ name, seconds }) => !isClientPhase(name) && seconds !== null);
-    const [fromMs, toMs] = [serverPhases[0]?.startMs ?? null, serverPhases.at(-1)?.endMs ?? null];
+    const fromMs = serverPhases[0]?.startMs ?? null;
+    const toMs = serverPhases.at(-1)?.endMs ?? null;
     if (fromMs === null || toMs === null) return [];
     const governed = serverPhases.filter(({ governedBy }) => governedBy !== undefined);
     const governing = highest(governed, ({ seconds }) => seconds ?? 0);

@@ -33,7 +33,8 @@ export const limitOutsideWindows = (record: RunRecord): number =>
  * @returns the longest first
  */
 export function stallsOutside(record: RunRecord): OutsideStall[] {
-  const [{ windows }, limit] = [record, limitOutsideWindows(record)];
+  const { windows } = record;
+  const limit = limitOutsideWindows(record);
   const outside = gapsOfRun(record).flatMap((gap) => {
     const { client, startMs, endMs, seconds, open } = gap;
     const within = windows.find((window) => window.startMs <= endMs && endMs <= window.endMs);
@@ -83,7 +84,8 @@ export function gapsOf({ samples }: ClientResult, fromMs = Infinity, untilMs = 0
   const acknowledged = ends.filter((_, n) => error[n] === null).sort((a, b) => a - b);
   const lastMs = ends.reduce((latest, each) => Math.max(latest, each), untilMs);
   return acknowledged.flatMap((previous, n) => {
-    const [startMs, next] = [previous + intervalMs, acknowledged[n + 1]];
+    const startMs = previous + intervalMs;
+    const next = acknowledged[n + 1];
     const endMs = next ?? lastMs;
     const seconds = Math.round(endMs - startMs) / 1000;
     return endMs - startMs < 1000 || endMs < fromMs

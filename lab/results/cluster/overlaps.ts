@@ -46,7 +46,8 @@ export function movesOf(periods: readonly HoldingPeriod[]): Record<'from' | 'to'
  * ends it.
  */
 function toleranceMs(opening: HoldingPeriod, closing: HoldingPeriod): number {
-  const [begins, ends] = [opening.uncertaintyMs, closing.uncertaintyMs];
+  const begins = opening.uncertaintyMs;
+  const ends = closing.uncertaintyMs;
   if (begins === undefined || ends === undefined) return overlapToleranceMs;
   return Math.min(overlapToleranceMs, begins.from + ends.to + stampDelayMs);
 }

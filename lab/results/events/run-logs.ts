@@ -6,8 +6,10 @@ import type { RunRecord } from '../record.ts';
 import type { TimelineEvent } from './timeline.ts';
 import { highest } from '../figures.ts';
 
-/** A record keeps at most this many lines that differ only in numbers, and this many lines in total. */
-const [maxSimilarLines, maxLines] = [200, 5000];
+/** A record keeps at most this many lines that differ only in numbers. */
+const maxSimilarLines = 200;
+/** A record keeps at most this many lines in total. */
+const maxLines = 5000;
 
 /** Returns true if a file of a run is a log in the format of syslog. */
 export const isLog = (file: string): boolean =>

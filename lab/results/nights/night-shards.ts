@@ -23,7 +23,8 @@ export function nightsOfShards(shards: readonly Night[]): Night[][] {
   );
   for (const [i, group] of groups.entries())
     for (const other of groups.slice(i + 1)) {
-      const [a, b] = [group[0], other[0]];
+      const a = group[0];
+      const b = other[0];
       const haveSameId = wholeNightId(a) === wholeNightId(b);
       const areComplementary = a.shard?.of === b.shard?.of && hasUniqueIndexes([...group, ...other]);
       if (haveSameId || areComplementary) ensureSameNight(a, b);

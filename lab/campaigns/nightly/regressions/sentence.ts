@@ -9,7 +9,8 @@ export function verdictSentence(
 ): string {
   const cellsWith = (wanted: CellJudgement['verdict']): CellJudgement[] =>
     cells.filter((cell) => cell.verdict === wanted);
-  const [missing, unknown] = [cellsWith('not-run'), cellsWith('unknown')];
+  const missing = cellsWith('not-run');
+  const unknown = cellsWith('unknown');
   const gaps = joinNonEmpty(
     !finished && 'the night did not finish',
     missing.length > 0 && `${counted(missing.length, 'cell')} not run (${keysOf(missing)})`,

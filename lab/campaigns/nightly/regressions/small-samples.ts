@@ -26,7 +26,8 @@ function logBinomial(of: number, chosen: number): number {
  */
 export function studentHigher(t: number, degrees: number): number {
   const angle = Math.atan2(Math.abs(t), Math.sqrt(degrees));
-  const [sin, cos] = [Math.sin(angle), Math.cos(angle)];
+  const sin = Math.sin(angle);
+  const cos = Math.cos(angle);
   const odd = degrees % 2 === 1;
   let term = odd ? cos : 1;
   let sum = degrees === 1 ? 0 : term;

@@ -49,9 +49,11 @@ function phaseText({ name, beforeSeconds, nowSeconds, governedBy }: Phase): stri
 function phaseThatChanged({ runs: now, history: before }: CellFigures, grew: boolean): Phase | null {
   const names = [...now, ...before].flatMap(({ phases }) => phases.map(({ name }) => name));
   const phases = [...new Set(names)].flatMap((name) => {
-    const [nowValues, beforeValues] = [secondsOf(now, name), secondsOf(before, name)];
+    const nowValues = secondsOf(now, name);
+    const beforeValues = secondsOf(before, name);
     if (nowValues.length === 0 || beforeValues.length === 0) return [];
-    const [nowSeconds, beforeSeconds] = [median(nowValues), median(beforeValues)];
+    const nowSeconds = median(nowValues);
+    const beforeSeconds = median(beforeValues);
     return { name, beforeSeconds, nowSeconds, governedBy: governedBy(now, name) };
   });
   const moved = (phase: Phase): number => (grew ? 1 : -1) * (phase.nowSeconds - phase.beforeSeconds);
@@ -100,7 +102,8 @@ export function driftFindings(
   const paired = runs.filter((run) => counterpart(anchor, run) !== undefined);
   const reference = isVirtual ? paired.flatMap((run) => counterpart(anchor, run) ?? []) : sameHost;
   return series.flatMap(({ window }): NightFinding[] => {
-    const [now, before] = [stallsOf(isVirtual ? paired : recent, window), stallsOf(reference, window)];
+    const now = stallsOf(isVirtual ? paired : recent, window);
+    const before = stallsOf(reference, window);
     if (!isComparable({ window, now, before }, rules)) return [];
     const change = isVirtual ? changeOf(now, before, rules) : compareStalls(now, before, significance, rules);
     if (change.way !== 'slower') return [];

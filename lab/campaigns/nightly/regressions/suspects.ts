@@ -62,7 +62,8 @@ export function onlyChangeOfLab(suspects: readonly Suspect[]): string | undefine
  */
 export function runsWithOtherVersions(input: NightRuns): string[] {
   const wanted = figuresOf(input).flatMap(({ runs, unknown, history }) => {
-    const [now, before] = [runs.at(-1) ?? unknown.at(-1), history.at(-1)];
+    const now = runs.at(-1) ?? unknown.at(-1);
+    const before = history.at(-1);
     if (now === undefined || before === undefined || now.versionsDigest === before.versionsDigest) return [];
     return [before.id, now.id];
   });
@@ -71,7 +72,8 @@ export function runsWithOtherVersions(input: NightRuns): string[] {
 
 function packageChanges(before: RunSummary, now: RunSummary, versionsOf: VersionsOf): Suspect[] {
   if (before.versionsDigest === now.versionsDigest) return [];
-  const [older, newer] = [versionsOf(before.id), versionsOf(now.id)];
+  const older = versionsOf(before.id);
+  const newer = versionsOf(now.id);
   if (older === undefined || newer === undefined)
     return [{ text: `packages, compared with ${before.id}; the records with the details are missing` }];
   const all = [...new Set([...Object.keys(older), ...Object.keys(newer)])].flatMap((node) =>

@@ -9,12 +9,14 @@ export function createHeap<T>(compare: (a: T, b: T) => number): Heap<T> {
   const entries: { item: T; number: number }[] = [];
   let added = 0;
   const isBefore = (a: number, b: number): boolean => {
-    const [x, y] = [entries[a], entries[b]];
+    const x = entries[a];
+    const y = entries[b];
     if (x === undefined || y === undefined) return false;
     return (compare(x.item, y.item) || x.number - y.number) < 0;
   };
   const swap = (a: number, b: number): void => {
-    const [x, y] = [entries[a], entries[b]];
+    const x = entries[a];
+    const y = entries[b];
     if (x === undefined || y === undefined) return;
     entries[a] = y;
     entries[b] = x;
@@ -36,7 +38,8 @@ export function createHeap<T>(compare: (a: T, b: T) => number): Heap<T> {
       if (first === undefined || last === undefined || entries.length === 0) return first?.item;
       entries[0] = last;
       for (let at = 0; ;) {
-        const [left, right] = [2 * at + 1, 2 * at + 2];
+        const left = 2 * at + 1;
+        const right = 2 * at + 2;
         const child = isBefore(right, left) ? right : left;
         if (!isBefore(child, at)) break;
         swap(at, child);

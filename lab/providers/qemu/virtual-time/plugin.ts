@@ -48,8 +48,13 @@ export async function pluginFolder(): Promise<string> {
   return await hostWork(
     cachedBuild(
       {
-        ...{ folder, id: hash, target: hash, activity: 'building', waitMs: buildTimeoutMs },
-        ...{ what: 'the plugin for virtual time', title: 'build the plugin for virtual time' },
+        folder,
+        id: hash,
+        target: hash,
+        activity: 'building',
+        waitMs: buildTimeoutMs,
+        what: 'the plugin for virtual time',
+        title: 'build the plugin for virtual time',
         find: () => findBuiltPlugin(hash),
         build: ({ out }) => buildPlugin(pluginSources, out),
       },

@@ -74,8 +74,11 @@ async function runTestGuest(plugin: string, version: number): Promise<Outcome> {
     // so set it with env(1).
     const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
     whyQemuEnded = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
-      ...{ cwd: plugin, timeoutMs, signal: stopQemu.signal },
-      ...{ endWith: 'TERM', graceMs: 500 },
+      cwd: plugin,
+      timeoutMs,
+      signal: stopQemu.signal,
+      endWith: 'TERM',
+      graceMs: 500,
     }).then(
       ({ timedOut, stderr }) =>
         timedOut
@@ -126,7 +129,8 @@ async function checkTestGuest(socket: Socket, work: string): Promise<Outcome> {
   };
   // Let the guest start. It requests the flush after about 1 ms.
   await runUntil(1);
-  const [early, late] = [await runUntil(flushMs - 1), await runUntil(lateMs)];
+  const early = await runUntil(flushMs - 1);
+  const late = await runUntil(lateMs);
   const bypassed = interceptedCalls.filter((_, bit) => ((late.wrappers ?? 0) & (1 << bit)) === 0);
   if (bypassed.length > 0) return { why: `QEMU bypasses the plugin when it calls ${bypassed.join(', ')}` };
   if (late.nowNs !== lateMs * 1e6)

@@ -32,8 +32,11 @@ export const FenceConfig = z.strictObject({
       node: z.string(),
       id: z.string(),
       ssh: z.object({
-        ...{ host: z.string(), port: z.int(), user: z.string() },
-        ...{ privateKey: z.string(), hostKey: z.string() },
+        host: z.string(),
+        port: z.int(),
+        user: z.string(),
+        privateKey: z.string(),
+        hostKey: z.string(),
       }),
     }),
   ),

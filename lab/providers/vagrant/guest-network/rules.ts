@@ -37,7 +37,8 @@ const program = (): string => guestProgram(new URL('rules.pl', import.meta.url))
  * cluster starts.
  */
 export async function keepRulesOverReboots(machine: Machine, signal: AbortSignal): Promise<void> {
-  const [file, unit] = ['/usr/local/lib/lab/network-rules.pl', 'lab-network-rules.service'];
+  const file = '/usr/local/lib/lab/network-rules.pl';
+  const unit = 'lab-network-rules.service';
   const lines = [
     ...['[Unit]', 'ConditionDirectoryNotEmpty=/var/lib/lab/network-rules'],
     ...['After=networking.service lab-network.service', 'Before=network.target'],
