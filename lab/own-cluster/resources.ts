@@ -192,11 +192,18 @@ export function exportsOf(configuration: Configuration): Export[] {
       ...words('options').flatMap((each) => each.split(',')),
       ...words('fsid').map((id) => `fsid=${id}`),
     ];
-    return words('directory').flatMap((directory) =>
-      words('clientspec').map((clients) => ({ directory, clients, options, at })),
-    );
+    // The agent takes a list of directories, but passes its clientspec to exportfs as one name.
+    const clients = words('clientspec').join(' ');
+    return clients === '' ? [] : words('directory').map((directory) => ({ directory, clients, options, at }));
   });
   return [...agentExports, ...configuration.exports];
+}
+
+/** Returns the exportfs resources whose clientspec is a list. No client matches it. */
+export function exportsWithClientList(configuration: Configuration): Resource[] {
+  return resourcesOf(configuration, 'export').filter(({ params }) =>
+    /\S\s+\S/.test(valueOf(params, 'clientspec') ?? ''),
+  );
 }
 
 export const writableExports = (configuration: Configuration): Export[] =>

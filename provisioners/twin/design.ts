@@ -5,7 +5,13 @@ import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { collectHint, reactorWarning } from '../../lab/own-cluster/input/collect.ts';
 import { secretStandIn } from '../../lab/util/text/secrets.ts';
-import { managerOf, membersOf, isPromotable, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import {
+  exportsWithClientList,
+  managerOf,
+  membersOf,
+  isPromotable,
+  resourcesOf,
+} from '../../lab/own-cluster/resources.ts';
 import { linesOf, valueOf, firstLineOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { versionsOf, versionOf } from '../../lab/own-cluster/versions.ts';
@@ -201,6 +207,13 @@ function ensureSupported({ configurations: [configuration], unchecked: warnings 
       unknown.at,
       `twins do not support ${unknown.type}`,
       'they keep data on ext4, XFS or a LUN',
+    );
+  const [withList] = exportsWithClientList(configuration);
+  if (withList !== undefined)
+    throw new NoTwinError(
+      withList.at,
+      `the clientspec of ${withList.id} is a list, for which Debian's exportfs agent exports nothing`,
+      'use one exportfs resource for each client or network',
     );
   const { needs9 } = configuration.drbd ?? {};
   if (needs9 !== undefined)

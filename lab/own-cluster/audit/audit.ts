@@ -17,7 +17,7 @@ import {
 import { severities, type AuditFinding, type Rule } from './finding.ts';
 import { forcedPromotion, stopKeepsDisk } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
-import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
+import { addressBeforeExport, clientList, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
 import { noFencing } from './no-fencing.ts';
 import { addressElsewhere, notTiedToData, unknownDataLocation } from './placement.ts';
 import { clientLinkNotMonitored, ignoresQuorum, oneLink, votes } from './quorum.ts';
@@ -39,7 +39,7 @@ const rules: readonly Rule[] = [
   ...[earlyAcknowledgement, brokenChains, oneReplica, hangingHandler],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, notMonitored],
-  ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
+  ...[clientList, waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
   ...[
     unknownOption,
     rejectedByPacemaker,

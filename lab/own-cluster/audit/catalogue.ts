@@ -196,6 +196,10 @@ const entries = {
     finds: 'nothing monitors a service, or the promoted role of DRBD',
     source: 'Pacemaker Explained, "Monitoring Promotable Clone Resources"',
   },
+  'client-list': {
+    finds: 'an exportfs resource has several clients in its clientspec',
+    source: 'ocf_heartbeat_exportfs(7), clientspec',
+  },
   'waits-for-lease': {
     finds: 'an export waits for the NFSv4 lease when it stops',
     scenario: 'planned-switchover',

@@ -1,9 +1,25 @@
 import { isIPv4 } from 'node:net';
 import type { Configuration, Resource } from '../cluster.ts';
-import { isBelow, isInPlainClone, kindOf, movingWith, resourcesOf } from '../resources.ts';
+import {
+  exportsWithClientList,
+  isBelow,
+  isInPlainClone,
+  kindOf,
+  movingWith,
+  resourcesOf,
+} from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
 import { finding, type Rule } from './finding.ts';
 import { missingConstraintSeverity, possibleStarts } from './placement.ts';
+
+export const clientList: Rule = (configuration) =>
+  exportsWithClientList(configuration).map(({ id, params, at }) =>
+    finding('client-list', 'serious', optionOf(params, 'clientspec')?.at ?? at, {
+      message: `The clientspec of ${id} is a list, but the agent exportfs takes only one client or network.`,
+      consequence: "Debian's agent then exports nothing, so these clients cannot mount the directory.",
+      remedy: 'Use one exportfs resource for each client or network.',
+    }),
+  );
 
 export const waitsForLease: Rule = (configuration) => {
   const args = resourcesOf(configuration, 'nfs').map(({ params }) => valueOf(params, 'nfsd_args') ?? '');

@@ -1,6 +1,5 @@
 import { isIPv4 } from 'node:net';
 import { posix } from 'node:path';
-import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
 import type { Export } from '../../../lab/own-cluster/formats/nfs.ts';
 import { exportsOf, isBelow, resourcesOf, writableExports } from '../../../lab/own-cluster/resources.ts';
 import { isOn, valueOf, nameOf, optionOf, sourcesOf } from '../../../lab/own-cluster/source.ts';
@@ -38,7 +37,6 @@ export function prepareNfs(
 ): Preparation {
   const [first] = resourcesOf(configuration, 'nfs', 'export');
   if (first === undefined) return { steps: [], initialData: [] };
-  ensureOneClientEach(configuration);
   const isManaged = resourcesOf(configuration, 'nfs').length > 0;
   if (!isManaged) addCaveat(first.at, 'No resource starts the NFS server, so all servers start it at boot.');
   // The target of /var/lib/nfs, if that is a symbolic link on the user's servers; otherwise empty.
@@ -94,20 +92,6 @@ export function prepareNfs(
       ...linkTargets.map((folder) => `mkdir -p ${folder}; cp -a /var/lib/nfs.orig/. ${folder}`),
     ],
   };
-}
-
-/**
- * The agent exportfs passes its clientspec on as one name. With a list it exports nothing, but reports
- * success.
- */
-function ensureOneClientEach(configuration: Configuration): void {
-  for (const { id, params, at } of resourcesOf(configuration, 'export'))
-    if (/\S\s+\S/.test(valueOf(params, 'clientspec') ?? ''))
-      throw new NoTwinError(
-        at,
-        `the clientspec of ${id} is a list, for which Debian's exportfs agent exports nothing`,
-        'use one exportfs resource for each client or network',
-      );
 }
 
 export function nfsClientSetup(layout: Layout, defaultClients: readonly Client[]): ClientSetup {

@@ -112,4 +112,18 @@ describe('the audit of resource agents', function () {
         },
       );
   });
+
+  it('reports a list in a clientspec, but not a list of directories', async () => {
+    const severitiesOf = async (params: string) =>
+      (await findingsOf(exported(params))).flatMap(({ id, severity }) =>
+        id === 'client-list' ? severity : [],
+      );
+    expect(await severitiesOf('fsid=1 clientspec="10.0.2.0/24 10.0.3.0/24"')).to.deep.equal(['serious']);
+    const directories = crm(
+      'directory=/srv/orders options',
+      'directory="/srv/orders/a /srv/orders/b" options',
+      exported('fsid=1 clientspec=*'),
+    );
+    expect((await findingsOf(directories)).map(({ id }) => id)).to.not.include('client-list');
+  });
 });
