@@ -24,6 +24,7 @@ export interface OwnCluster {
   unchecked: Line[];
   /** The given files that are not cluster configuration, e.g. logs. */
   others: Collected['others'];
+  reactorFiles: Collected['reactorFiles'];
   secrets?: Collected['secrets'];
 }
 

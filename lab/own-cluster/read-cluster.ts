@@ -35,7 +35,7 @@ type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
  * @throws UsageError if nothing can be read, or the files do not describe one cluster
  */
 export async function readCluster(
-  { sources: given, others, unchecked, unread, secrets }: Collected,
+  { sources: given, others, unchecked, unread, reactorFiles, secrets }: Collected,
   tools: Tools,
 ): Promise<OwnCluster> {
   const stripped = given.map((source): ReturnType<typeof plainCrmsh> =>
@@ -66,7 +66,7 @@ export async function readCluster(
     ].some(({ at }) => sources.some(({ file, kind }) => file === at.file && kind === each.source.kind));
   report.skipped.push(...unmentionedSources(sources, [first, ...further], report));
   ensureOneCluster([first, ...further], placeholders.length > 0);
-  return { configurations: [first, ...further], placeholders, others, secrets, ...report };
+  return { configurations: [first, ...further], placeholders, others, reactorFiles, secrets, ...report };
 }
 
 /** Returns a note for each file that no server uses, and that the report does not mention yet. */

@@ -3,7 +3,7 @@ import { differentSecrets } from '../../lab/own-cluster/audit/servers-differ.ts'
 import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
-import { collectHint, reactorWarning } from '../../lab/own-cluster/input/collect.ts';
+import { collectHint } from '../../lab/own-cluster/input/collect.ts';
 import { secretStandIn } from '../../lab/util/text/secrets.ts';
 import {
   exportsWithClientList,
@@ -183,11 +183,11 @@ function addSystemCaveats({ configuration, options, system, mainFile, addCaveat 
 }
 
 /** Throws if twins cannot run this kind of cluster. */
-function ensureSupported({ configurations: [configuration], unchecked: warnings }: OwnCluster): void {
-  const reactor = warnings.find(({ text }) => text === reactorWarning);
-  if (reactor !== undefined && managerOf(configuration) === undefined)
+function ensureSupported({ configurations: [configuration], reactorFiles }: OwnCluster): void {
+  const [reactorFile] = reactorFiles;
+  if (reactorFile !== undefined && managerOf(configuration) === undefined)
     throw new NoTwinError(
-      reactor.at,
+      firstLineOf(reactorFile),
       'twins do not support drbd-reactor',
       'they run Pacemaker, heartbeat or keepalived',
     );

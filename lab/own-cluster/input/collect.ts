@@ -4,17 +4,17 @@ import { count, listed } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { joinKeepalived } from '../formats/keepalived.ts';
-import { unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
+import { firstLineOf, unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
 import { byServer } from '../choose-sources.ts';
 import { compareSecrets, type ComparedSecret } from './compare-secrets.ts';
 import { entriesOf } from './entries.ts';
 import {
   isCandidate,
   isNeverConfiguration,
+  isReactorPromoter,
   kindByPath,
   kindOf,
   clusterKinds,
-  reactorDescription,
   reportPath,
   describeOtherFile,
 } from './file-kinds.ts';
@@ -35,6 +35,8 @@ export interface Collected {
   unchecked: Line[];
   /** Files that are named like a configuration file, but are empty, binary, or a broken link. */
   unread: UnreadableError[];
+  /** The files with which drbd-reactor manages a service. */
+  reactorFiles: string[];
   secrets?: ComparedSecret[] | undefined;
 }
 
@@ -43,8 +45,6 @@ const nfsStatePath = /(?:^|\/)var\/lib\/nfs$/;
 const mib = 1024 * 1024;
 
 const targetOf = (file: string, link: string): string => posix.join(posix.dirname(file), link);
-
-export const reactorWarning = 'drbd-reactor manages a service, and lab does not check its files';
 
 export const collectHint = "'lab collect <host>...' copies the files from the servers";
 
@@ -61,7 +61,7 @@ export async function collect(path: string): Promise<Collected> {
     variables: variablesOf(texts),
     referenced: referencedByKeepalived(texts),
   };
-  const collected: Collected = { sources: [], others: [], unchecked: [], unread: [] };
+  const collected: Collected = { sources: [], others: [], unchecked: [], unread: [], reactorFiles: [] };
   const linkTargets = new Set(
     [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
   );
@@ -76,7 +76,11 @@ export async function collect(path: string): Promise<Collected> {
     ({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== '',
   );
   if (!hasConfiguration) throw collected.unread[0] ?? noConfiguration(path, collected);
-  const unchecked = [...collected.unchecked, ...(scripts?.unchecked ?? [])];
+  const reactorGaps = collected.reactorFiles.map((file) => ({
+    text: 'drbd-reactor manages a service, and lab does not check its files',
+    at: firstLineOf(file),
+  }));
+  const unchecked = [...reactorGaps, ...(scripts?.unchecked ?? [])];
   return { ...collected, ...scripts, unchecked, secrets: comparedSecrets(collected.sources, texts) };
 }
 
@@ -127,11 +131,10 @@ function addFile(file: string, folder: Folder, collected: Collected): void {
   }
   const isWanted = !isReport || kindByPath(file) !== undefined;
   const sources = isText(text) && isWanted ? sourcesIn(file, text, variables, referenced) : [];
-  const content = describeOtherFile(file, text);
   if (link !== undefined && nfsStatePath.test(file))
     collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
-  else if (content === reactorDescription) collected.unchecked.push({ text: reactorWarning, at });
-  else if (sources.length === 0) collected.others.push({ file, content });
+  else if (isReactorPromoter(text)) collected.reactorFiles.push(file);
+  else if (sources.length === 0) collected.others.push({ file, content: describeOtherFile(file, text) });
   else collected.sources.push(...sources);
 }
 
@@ -156,7 +159,7 @@ function comparedSecrets(sources: Source[], texts: Texts['texts']): ComparedSecr
 
 function noConfiguration(path: string, collected: Collected): UsageError {
   const found = [
-    ...collected.unchecked.map(({ at }) => `${at.file} (${reactorDescription})`),
+    ...collected.reactorFiles.map((file) => `${file} (a drbd-reactor promoter)`),
     ...othersInWords(collected),
     ...collected.sources.map(({ file, text }) => (text.trim() === '' ? `${file} (empty)` : file)),
   ];

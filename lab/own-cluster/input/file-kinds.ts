@@ -110,7 +110,6 @@ export function kindOf(file: string, text: string): Kind | undefined {
 
 /** Describes a file that is not cluster configuration, e.g. 'a log'; empty if its type is unknown. */
 export function describeOtherFile(file: string, text: string | undefined): string {
-  if (/^\s*\[\[promoter\]\]/m.test(text ?? '')) return reactorDescription;
   const isNamedLikeLog = /log(?:s|file)?(?![a-z])|^log|messages|journal|ha-debug/i.test(basename(file));
   if (isNamedLikeLog && !/\.(?:conf|cfg|cnf|ya?ml|j2|(?:ba)?sh|py|service)$/.test(file)) return 'a log';
   if (/authkey|\.(?:key|pem)$/.test(file)) return 'a secret';
@@ -123,5 +122,5 @@ export function describeOtherFile(file: string, text: string | undefined): strin
   return `${text.startsWith('#!') ? 'a script' : 'notes'} with commands, which were not checked`;
 }
 
-/** The description that `describeOtherFile` returns for a configuration file of drbd-reactor. */
-export const reactorDescription = 'a drbd-reactor promoter';
+/** Returns true for a file with which drbd-reactor manages a service. */
+export const isReactorPromoter = (text = ''): boolean => /^\s*\[\[promoter\]\]/m.test(text);

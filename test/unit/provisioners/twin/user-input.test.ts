@@ -259,4 +259,15 @@ describe("a twin and the user's input", function () {
       expect(standIns).to.include('does not run the process haproxy');
     });
   });
+
+  describe('drbd-reactor', () => {
+    const replica = { 'files.res': keepalived['files.res'] ?? '' };
+
+    it('is the reason for a refusal only if a promoter is among the files', async () => {
+      const promoter = { 'files.toml': '[[promoter]]\n' };
+      expect(await refusalOf(twin({ ...replica, ...promoter }))).to.include('do not support drbd-reactor');
+      const exporter = { 'files.toml': '[[prometheus]]\n' };
+      expect(await refusalOf(twin({ ...replica, ...exporter }))).to.include('no file defines');
+    });
+  });
 });
