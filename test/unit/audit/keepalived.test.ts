@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { audit } from '../../../lab/own-cluster/audit/audit.ts';
+import { keepsFromStarting } from '../../../lab/own-cluster/audit/finding.ts';
 import { takenOnTrust } from '../../../lab/own-cluster/audit/trust.ts';
 import { holdersOf, settle } from '../../../lab/own-cluster/audit/vrrp/election.ts';
 import { electionOutcomes } from '../../../lab/own-cluster/audit/vrrp/outcomes.ts';
@@ -347,5 +348,15 @@ describe('the audit of keepalived', function () {
           'DRBD has no handler for keepalived. Write one that outdates or powers off the peer, or move to Pacemaker. Without the policy, a standby with old data can take over.',
         ]);
       });
+  });
+
+  it('knows which findings keep keepalived from starting', async () => {
+    const obstaclesOf = async (name: string) =>
+      audit(await clusterOf(faulty[name]?.[0] ?? {}))
+        .filter(keepsFromStarting)
+        .map(({ id }) => id);
+    expect(await obstaclesOf('no router id')).to.deep.equal(['rejected']);
+    expect(await obstaclesOf('one router id for two instances')).to.deep.equal(['rejected']);
+    expect(await obstaclesOf('one source on both servers')).to.deep.equal([]);
   });
 });
