@@ -1,3 +1,4 @@
+import { listed } from '../../util/text/counted.ts';
 import type { Line, Source } from '../source.ts';
 import { changesCluster } from './cluster-commands.ts';
 import type { ShellCommand } from './command.ts';
@@ -21,9 +22,35 @@ export function actsOnCluster({ runs, isRemote, environment }: ShellCommand): bo
 
 /** Returns the changes to the cluster that a script may or may not make. */
 export function uncertainChanges(file: string, commands: readonly ShellCommand[]): Line[] {
-  const text = 'This command changes the cluster, but may or may not run, so lab leaves it out';
   const uncertain = commands.filter((each) => each.runs === 'maybe' && changesCluster(each));
-  return uncertain.map(({ line }) => ({ text, at: { file, line } }));
+  return reportedOnce(file, uncertain, {
+    one: 'This command changes the cluster, but may or may not run, so lab leaves it out',
+    several: (lines) =>
+      `The commands in lines ${lines} change the cluster, but may or may not run, so lab leaves them out`,
+  });
+}
+
+function ignoredChanges(file: string, commands: readonly ShellCommand[]): Line[] {
+  return reportedOnce(file, commands.filter(changesCluster), {
+    one: 'This command can change the cluster, but lab ignores it',
+    several: (lines) => `The commands in lines ${lines} can change the cluster, but lab ignores them`,
+  });
+}
+
+const maxLinesInMessage = 12;
+
+/** Returns one message for all of these commands, at the first of them. */
+function reportedOnce(
+  file: string,
+  commands: readonly ShellCommand[],
+  wording: { one: string; several: (lines: string) => string },
+): Line[] {
+  const lines = [...new Set(commands.map(({ line }) => line))].sort((a, b) => a - b);
+  const [line] = lines;
+  if (line === undefined) return [];
+  const text =
+    lines.length === 1 ? wording.one : wording.several(listed(lines.map(String), maxLinesInMessage));
+  return [{ text, at: { file, line } }];
 }
 
 /** @param read the commands that the caller has read as configuration */
@@ -35,7 +62,6 @@ export function leftOutOf(
   const lineOf = ({ line }: { line: number }, text: string): Line => ({ text, at: { file, line } });
   const others = commands.filter((each) => !read.has(each) && each.words.length > 0);
   const running = others.filter(({ runs }) => runs === 'always');
-  const ignored = running.filter(changesCluster);
   const neverRun = others.filter((each) => each.runs === 'never' && changesCluster(each));
   // A branch that one call of a function skips may be taken by another call.
   const reachedLines = new Set(commands.flatMap(({ runs, line }) => (runs === 'never' ? [] : line)));
@@ -47,7 +73,7 @@ export function leftOutOf(
     unchecked: [
       ...gaps.map((gap) => lineOf(gap, gap.text)),
       ...uncertainChanges(file, others),
-      ...ignored.map((each) => lineOf(each, 'This command can change the cluster, but lab ignores it')),
+      ...ignoredChanges(file, running),
     ],
     skipped: [
       ...running

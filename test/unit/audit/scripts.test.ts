@@ -42,7 +42,6 @@ const cases: Record<string, [Files, ...string[]]> = {
   'both branches of an if': [
     before('if [ "$1" = test ]; then', off, 'else', on, 'fi'),
     'not-checked setup.sh:3',
-    'not-checked setup.sh:5',
   ],
   'an if that the script decides': [
     before('MODE=test', `if [ $MODE = test ]; then ${off}; else ${on}; fi`),
@@ -164,6 +163,20 @@ describe('the audit of setup scripts', function () {
     expect(unsure?.message).to.contain('The part of the configuration that lab could read');
     const [sure] = await notesOf(script(...service), 'no-fencing');
     expect(sure?.message).to.contain('Fencing is on');
+  });
+
+  it('says once that it leaves out several commands', async () => {
+    const messagesOf = async (...lines: string[]) =>
+      (await notesOf(before(...lines), 'not-checked')).map(({ message }) => message);
+    expect(await messagesOf('if [ $(hostname) = ash ]; then', off, on, 'fi')).to.deep.equal([
+      'The commands in lines 3, 4 change the cluster, but may or may not run, so lab leaves them out.',
+    ]);
+    expect(await messagesOf(`ssh yew ${off}`, `ssh yew ${on}`)).to.deep.equal([
+      'The commands in lines 2, 3 can change the cluster, but lab ignores them.',
+    ]);
+    expect(await messagesOf(`for n in 1 2; do ready && ${off}; done`)).to.deep.equal([
+      'This command changes the cluster, but may or may not run, so lab leaves it out.',
+    ]);
   });
 
   it('names the function that it leaves out', async () => {
