@@ -13,6 +13,8 @@ import { databaseBehindKeepalived, selfReplicating } from './data/keeps-data.ts'
 import { groupBy } from '../../util/group-by.ts';
 
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
+const simulationRemedy =
+  "On a server, 'crm_simulate --live-check --simulate --node-fail <node>' shows what Pacemaker would do.";
 const replicationRemedy = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
 
 function notChecked({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
@@ -55,7 +57,13 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
     ...missingExports(configuration),
     ...(whyUnreliable === undefined
       ? []
-      : [{ text: `The simulation may not match your cluster: ${whyUnreliable}`, at }]),
+      : [
+          {
+            text: `The simulation may not match your cluster: ${whyUnreliable}`,
+            at,
+            remedy: simulationRemedy,
+          },
+        ]),
     ...missingOfKeepalived(configuration),
     ...ownReplication(configuration),
     ...unansweredAgents(configuration),

@@ -162,11 +162,18 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
     otherPlacements,
     startsWithDisksOnDifferentNodes: answers.slice(nodes.length).map(({ start }) => activations(start)),
     failures,
-    whyUnreliable:
-      error === undefined
-        ? simulationCaveat(configuration, cib)
-        : `crm_simulate failed (${error.split('\n')[0]})`,
+    whyUnreliable: error === undefined ? simulationCaveat(configuration, cib) : failureText(error),
   };
+}
+
+/** Says why crm_simulate failed, without the files of the sandbox, which mean nothing to the user. */
+function failureText(error: string): string {
+  const [, seconds] = /timed out after (\d+)/.exec(error) ?? [];
+  if (seconds !== undefined) return `crm_simulate did not finish within ${seconds} s`;
+  const [firstLine = ''] = error.split('\n');
+  const withoutPrefix = firstLine.replace(/^(?:crm_simulate|\/tmp\/\d+\.in:\d+): /, '');
+  const reason = withoutPrefix.replace(/'?\/tmp\/\d+\.\w+'?/g, 'the configuration');
+  return `crm_simulate failed (${reason})`;
 }
 
 interface Placement {
