@@ -107,7 +107,7 @@ describe('the result of an audit', () => {
       'audit',
       folderWith({ 'a.sh': `pcs cluster setup c $one $two\n${script}` }),
     );
-    expect(byVariable.stdout).to.include('? takes over a').and.not.include('unknown-');
+    expect(byVariable.stdout).to.include('<placeholder> takes over a').and.not.include('unknown-');
   });
 
   it('has an explanation for each id', async () => {

@@ -55,8 +55,10 @@ export function finding(
   { file, line }: Place,
   words: Omit<AuditFinding, 'id' | 'severity' | keyof Place | 'command' | 'accepted'>,
 ): AuditFinding {
-  const [message, remedy] = [maskPlaceholders(words.message), maskPlaceholders(words.remedy)];
-  return { id, severity, file, line, ...words, message, remedy };
+  const message = maskPlaceholders(words.message);
+  const consequence = maskPlaceholders(words.consequence);
+  const remedy = maskPlaceholders(words.remedy);
+  return { id, severity, file, line, ...words, message, consequence, remedy };
 }
 
 export function keepsFromStarting({ id, severity, preventsStart }: AuditFinding): boolean {

@@ -1,4 +1,5 @@
 import type { Configuration, Resource } from '../cluster.ts';
+import { hasPlaceholder } from '../input/placeholders.ts';
 import { bans } from '../fencing.ts';
 import { wordsOf } from '../formats/heartbeat.ts';
 import { clusterMembersOf } from '../nodes.ts';
@@ -182,6 +183,8 @@ function reversedColocation(
     );
 }
 
+const preferredNodeText = (node: string): string => (hasPlaceholder(node) ? 'its preferred node' : node);
+
 export const failsBack: Rule = (configuration, { simulations }) => {
   const { haCf, haresources } = configuration;
   const consequence = 'Clients stall a second time, at an unplanned moment.';
@@ -190,7 +193,7 @@ export const failsBack: Rule = (configuration, { simulations }) => {
   const isFailbackOff = (option?.name === 'nice_failback' ? isOn : isOff)(option?.value);
   if (managerOf(configuration) === 'heartbeat' && at !== undefined && !isFailbackOff)
     return finding('fails-back', 'warning', at, {
-      message: `The service moves back when ${haresources?.[0]?.node ?? ''} returns.`,
+      message: `The service moves back when ${preferredNodeText(haresources?.[0]?.node ?? '')} returns.`,
       consequence,
       remedy: 'Set auto_failback off.',
       set: ['autoFailback=off'],
@@ -206,7 +209,7 @@ export const failsBack: Rule = (configuration, { simulations }) => {
     const causes = outcomes.filter(({ back, attracted }) =>
       (movesBack ? back : attracted).includes(resource),
     );
-    const nodes = [...new Set(causes.map(({ node }) => node))].join(' or ');
+    const nodes = [...new Set(causes.map(({ node }) => preferredNodeText(node)))].join(' or ');
     const { id } = outermostOf(resource);
     return finding('fails-back', 'warning', resource.at, {
       message: movesBack

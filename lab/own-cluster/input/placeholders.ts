@@ -20,7 +20,7 @@ export function hasPlaceholder(name: string): boolean {
 }
 
 export function maskPlaceholders(text: string): string {
-  return text.replace(/unknown-\d+|198\.18\.255\.\d+/g, '?');
+  return text.replace(/unknown-\d+|198\.18\.255\.\d+/g, '<placeholder>');
 }
 
 /**

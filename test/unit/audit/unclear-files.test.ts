@@ -1,0 +1,28 @@
+import { expect } from 'chai';
+import { audit } from '../../../lab/own-cluster/audit/audit.ts';
+import { collect } from '../../../lab/own-cluster/input/collect.ts';
+import { readCluster } from '../../../lab/own-cluster/read-cluster.ts';
+import { folderWith, type Files } from '../../own-clusters/files.ts';
+
+const noTools = () => Promise.reject(new Error('these files need no tool'));
+const clusterOf = async (files: Files) => await readCluster(await collect(folderWith(files)), noTools);
+
+async function messagesOf(files: Files, wanted: string): Promise<string[]> {
+  return audit(await clusterOf(files)).flatMap(({ id, message }) => (id === wanted ? message : []));
+}
+
+const haCf = 'bcast eth1\nauto_failback on\nnode ash yew\n';
+const haresources = 'ash IPaddr::192.0.2.50/24 nginx\n';
+
+describe('the audit of templates', () => {
+  const template = { 'ha.cf': haCf, 'haresources.j2': haresources.replace('ash', '{{ primary }}') };
+
+  it('does not use a placeholder as the name of a node', async () => {
+    expect(await messagesOf(template, 'fails-back')).to.deep.equal([
+      'The service moves back when its preferred node returns.',
+    ]);
+    expect(await messagesOf({ 'ha.cf': haCf, haresources }, 'fails-back')).to.deep.equal([
+      'The service moves back when ash returns.',
+    ]);
+  });
+});
