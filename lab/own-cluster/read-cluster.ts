@@ -44,7 +44,7 @@ export async function readCluster(
   const filledIn = stripped.map(({ source }) => withoutPlaceholders(source));
   const sources = filledIn.map(({ source }) => source);
   const scripts = sources.filter(({ kind }) => kind === 'pcs').map(readPcsScript);
-  const placeholders = [...filledIn, ...scripts].flatMap((each) => each.placeholders);
+  const allPlaceholders = [...filledIn, ...scripts].flatMap((each) => each.placeholders);
   const leftOut = [...stripped, ...scripts].flatMap((script) => script.leftOut ?? []);
   const report = {
     unread: [...unread],
@@ -57,6 +57,7 @@ export async function readCluster(
   if (first === undefined) throw new TypeError('no folder');
   const { haCf, haresources, corosync, keepalived, cib, drbd } = first;
   const parts = [haCf, haresources, corosync, keepalived, cib, drbd?.resources[0], drbd?.common[0]];
+  const placeholders = inFilesThatCount(allPlaceholders, [first, ...further], report);
   const isEmpty = placeholders.length === 0 && parts.every((each) => each === undefined);
   if (isEmpty && report.unread[0] !== undefined) throw report.unread[0];
   for (const each of [first, ...further].flatMap((own) => own.cib ?? []))
@@ -67,6 +68,20 @@ export async function readCluster(
   report.skipped.push(...unmentionedSources(sources, [first, ...further], report));
   ensureOneCluster([first, ...further], placeholders.length > 0);
   return { configurations: [first, ...further], placeholders, others, reactorFiles, secrets, ...report };
+}
+
+/**
+ * Leaves out the lines of files that no server uses, such as a template beside the file that was made from
+ * it.
+ */
+function inFilesThatCount(
+  lines: readonly Line[],
+  configurations: readonly Configuration[],
+  { unread }: Report,
+): Line[] {
+  const used = configurations.flatMap(({ sources }) => sources.map(({ file }) => file));
+  const files = new Set([...used, ...unread.map(({ at }) => at.file)]);
+  return lines.filter(({ at }) => files.has(at.file));
 }
 
 /** Returns a note for each file that no server uses, and that the report does not mention yet. */

@@ -10,6 +10,7 @@ import { isWitness } from '../nodes.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isDrbdDevice, drbdResourceName } from './data/devices.ts';
 import { databaseBehindKeepalived, selfReplicating } from './data/keeps-data.ts';
+import { idleSources } from './unused-files.ts';
 import { groupBy } from '../../util/group-by.ts';
 
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
@@ -25,7 +26,10 @@ function notChecked({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
   });
 }
 
-export function unparsedParts({ unread, unchecked, placeholders }: OwnCluster): AuditFinding[] {
+export function unparsedParts(cluster: OwnCluster): AuditFinding[] {
+  const { unread, unchecked } = cluster;
+  const idleFiles = new Set(idleSources(cluster).map(({ file }) => file));
+  const placeholders = cluster.placeholders.filter(({ at }) => !idleFiles.has(at.file));
   return [
     ...unread.map(({ at, reason, hint }) => notChecked({ text: reason, at }, asSentence(hint ?? ''))),
     ...unchecked.map((each) => notChecked(each, `Audit the live configuration; ${collectHint}.`)),

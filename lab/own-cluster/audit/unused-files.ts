@@ -42,7 +42,7 @@ function otherFile({ file, content }: OwnCluster['others'][number]): UnusedFile 
 }
 
 /** Returns the files of known kinds that matter to no server. */
-function idleSources({ configurations }: OwnCluster): UnusedFile[] {
+export function idleSources({ configurations }: OwnCluster): UnusedFile[] {
   const all = configurations.flatMap((configuration) =>
     configuration.sources.map((source) => ({ file: source.file, reason: whyIdle(configuration, source) })),
   );

@@ -25,4 +25,19 @@ describe('the audit of templates', () => {
       'The service moves back when ash returns.',
     ]);
   });
+
+  it('lists the placeholders only of the files that it uses', async () => {
+    expect(await messagesOf(template, 'placeholder')).to.deep.equal(['{{ primary }} is a placeholder.']);
+    const withResult = { ...template, haresources };
+    expect(await messagesOf(withResult, 'placeholder')).to.deep.equal([]);
+    expect(await messagesOf(withResult, 'not-read')).to.deep.equal([
+      'haresources is read instead of this file.',
+    ]);
+    const ofOtherManager = {
+      'ha.cf': haCf,
+      haresources,
+      'corosync.conf.j2': 'totem {\ncluster_name: {{ name }}\n}\n',
+    };
+    expect(await messagesOf(ofOtherManager, 'placeholder')).to.deep.equal([]);
+  });
 });
