@@ -18,7 +18,7 @@ import { readHaCf, readHaresources } from './formats/heartbeat.ts';
 import { readExports, readNfsConf } from './formats/nfs.ts';
 import { readPcsScript } from './formats/pcs.ts';
 import type { Collected } from './input/collect.ts';
-import { pacemakerKinds, type Kind } from './input/file-kinds.ts';
+import { intendedNameOf, pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
 import { groupBy } from '../util/group-by.ts';
 import { asSentence } from '../util/text/sentence.ts';
@@ -65,6 +65,7 @@ export async function readCluster(
       ...report.unchecked,
       ...placeholders.filter((one) => !isHarmlessPlaceholder(one, sources)),
     ].some(({ at }) => sources.some(({ file, kind }) => file === at.file && kind === each.source.kind));
+  report.unchecked.push(...misspeltFiles([first, ...further]));
   report.skipped.push(...unmentionedSources(sources, [first, ...further], report));
   ensureOneCluster([first, ...further], placeholders.length > 0);
   return { configurations: [first, ...further], placeholders, others, reactorFiles, secrets, ...report };
@@ -82,6 +83,17 @@ function inFilesThatCount(
   const used = configurations.flatMap(({ sources }) => sources.map(({ file }) => file));
   const files = new Set([...used, ...unread.map(({ at }) => at.file)]);
   return lines.filter(({ at }) => files.has(at.file));
+}
+
+/** Finds the files that lab has recognised by their content, but that the cluster would not find. */
+function misspeltFiles(configurations: readonly Configuration[]): Line[] {
+  const used = new Set(configurations.flatMap(({ sources }) => sources));
+  return [...used].flatMap((source) => {
+    const intended = intendedNameOf(source.path ?? source.file, source.kind);
+    if (intended === undefined) return [];
+    const text = `lab reads ${nameOf(source)} as ${intended}, but the cluster would not find the file under that name`;
+    return { text, at: firstLineOf(source.file) };
+  });
 }
 
 /** Returns a note for each file that no server uses, and that the report does not mention yet. */

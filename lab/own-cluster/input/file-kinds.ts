@@ -1,4 +1,5 @@
 import { basename } from 'node:path/posix';
+import { distance } from 'fastest-levenshtein';
 
 /**
  * `verbatim` files, such as scripts, can be copied to the twin as they are. `versions` files list installed
@@ -82,6 +83,28 @@ export const isNeverConfiguration = (file: string): boolean => neverConfiguratio
 export function kindByPath(file: string): Kind | undefined {
   const path = pathToMatch(file);
   return neverConfiguration.test(path) ? undefined : kindsByPath.find(([pattern]) => pattern.test(path))?.[1];
+}
+
+/** The files that a daemon finds only under one name. */
+const fixedNames: Partial<Record<Kind, string>> = {
+  'ha.cf': 'ha.cf',
+  haresources: 'haresources',
+  corosync: 'corosync.conf',
+  keepalived: 'keepalived.conf',
+};
+
+/**
+ * Returns the name that a file should have, if its own looks like a typo of it. A copy with a longer name,
+ * such as ha1.cf or haresources.txt, was probably renamed on purpose.
+ */
+export function intendedNameOf(file: string, kind: Kind): string | undefined {
+  const intended = fixedNames[kind];
+  if (intended === undefined) return undefined;
+  const name = basename(pathToMatch(file)).replace(/[._-]?\d+/g, '');
+  const maxEdits = intended.length > 5 ? 2 : 1;
+  const isRenamed = name === intended || name.split(/[._-]/).includes(intended.replace(/\.conf$/, ''));
+  const isSimilar = name.startsWith(intended.charAt(0)) && distance(name, intended) <= maxEdits;
+  return isSimilar && !isRenamed ? intended : undefined;
 }
 
 /** Returns true if a file is worth opening, judging only by its path. */

@@ -41,3 +41,20 @@ describe('the audit of templates', () => {
     expect(await messagesOf(ofOtherManager, 'placeholder')).to.deep.equal([]);
   });
 });
+
+describe('the audit of a file with another name', () => {
+  for (const name of ['haresource', 'ha.resources', 'etc/ha.d/haressources'])
+    it(`is incomplete for ${name}`, async () => {
+      const [message] = await messagesOf({ 'ha.cf': haCf, [name]: haresources }, 'not-checked');
+      expect(message).to.match(/^lab reads \S+ as haresources, but the cluster would not find the file/);
+    });
+
+  it('is incomplete for ha.cfg', async () => {
+    expect(await messagesOf({ 'ha.cfg': haCf, haresources }, 'not-checked')).to.have.length(1);
+  });
+
+  for (const name of ['haresources.txt', 'haresources2', 'haresources-a', 'groups'])
+    it(`accepts ${name}`, async () => {
+      expect(await messagesOf({ 'ha1.cf': haCf, [name]: haresources }, 'not-checked')).to.deep.equal([]);
+    });
+});
