@@ -48,10 +48,22 @@ function areNamedAfterRoles(files: readonly Source[]): boolean {
   return active !== undefined && standby !== undefined && active !== standby;
 }
 
+/** Matches a word with a number that counts versions, not servers. */
+const versionNumber = /(?<![a-z])(?:v|ver|version|rev|try|test|step|conf)[._-]?\d/i;
+
+/** Returns true for equal files whose names differ only in a number, such as lb1.conf and lb2.conf. */
+function areNumberedLikeServers(files: readonly Source[]): boolean {
+  const names = files.map(({ file }) => basename(file));
+  const stems = new Set(names.map((name) => name.replace(/\d+/g, '0')));
+  const isNumbered = stems.size === 1 && new Set(names).size === names.length;
+  const areEqual = new Set(files.map(({ text }) => text.trim())).size === 1;
+  return isNumbered && areEqual && !names.some((name) => versionNumber.test(name));
+}
+
 /**
  * Returns the keepalived.conf of each server, or nothing if it is unclear which files those are. They must
  * have addresses in common, and differ in their roles, by their settings or their names; files with the same
- * role are more likely variants for one server.
+ * role are more likely variants for one server, unless they are equal and numbered.
  */
 export function keepalivedServerFiles(sources: readonly Source[]): Source[] {
   const candidates = sourcesOf({ sources }, 'keepalived').filter(
@@ -61,7 +73,8 @@ export function keepalivedServerFiles(sources: readonly Source[]): Source[] {
   try {
     const files = candidates.map(vrrpFileOf);
     const rolesDiffer = new Set(files.map(roleOf)).size > 1 || areNamedAfterRoles(candidates);
-    return rolesDiffer && haveCommonAddresses(files) ? firstMasterFirst(files) : [];
+    const areServers = rolesDiffer || areNumberedLikeServers(candidates);
+    return areServers && haveCommonAddresses(files) ? firstMasterFirst(files) : [];
   } catch (error) {
     // The audit reports such a file when it reads it.
     if (error instanceof UnreadableError) return [];

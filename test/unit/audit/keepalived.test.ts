@@ -262,6 +262,16 @@ describe('the audit of keepalived', function () {
     expect(serversOf(cluster).map(({ name }) => name)).to.deep.equal(['master', 'standby']);
   });
 
+  it('takes identical files for two servers if they are numbered, but not as versions', async () => {
+    const same = conf(front(100, 'state BACKUP', 'nopreempt'));
+    const namesOf = async (one: string, other: string) =>
+      serversOf(await clusterOf({ [one]: same, [other]: same })).map(({ name }) => name);
+    expect(await namesOf('keepalived-lb1.conf', 'keepalived-lb2.conf')).to.deep.equal(['lb1', 'lb2']);
+    expect(await namesOf('keepalived.conf.web01', 'keepalived.conf.web02')).to.deep.equal(['web01', 'web02']);
+    expect(await namesOf('keepalived-v1.conf', 'keepalived-v2.conf')).to.deep.equal(['this server']);
+    expect(await namesOf('keepalived.conf.1', 'keepalived.conf.2')).to.deep.equal(['this server']);
+  });
+
   it('does not take an old copy or a variant for a server', async () => {
     const serverCount = async (files: Files) => (await clusterOf(files)).configurations.length;
     expect(await serverCount({ 'keepalived.conf': master, 'keepalived-old.conf': backup })).to.equal(1);
