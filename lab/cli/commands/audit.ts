@@ -69,7 +69,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       else {
         const [configuration] = opened.cluster.configurations;
         const report = {
-          understood: clusterSummary(configuration, first),
+          understood: clusterSummary(opened.cluster, first),
           manager: configuration.cib === undefined ? 'heartbeat' : 'Pacemaker',
           consequences: failureOutcomes(configuration, first, findings),
           election: electionOutcomes(opened.cluster),

@@ -5,7 +5,7 @@ import { chainText, mainChainsOf } from './data/chain-text.ts';
 import { isDrbdDevice } from './data/devices.ts';
 import { linksOf, votesOf } from './quorum.ts';
 import { quorumOf } from './replication.ts';
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { isFencingOff, sbdOf } from '../fencing.ts';
 import { unicastServers } from '../formats/keepalived.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
@@ -14,6 +14,7 @@ import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf } from '../r
 import { valueOf } from '../source.ts';
 import { counted, listed } from '../../util/text/counted.ts';
 import { possibleStarts } from './placement.ts';
+import { serversOf } from './vrrp/servers.ts';
 
 export type Row = readonly [label: string, text: string];
 
@@ -21,16 +22,16 @@ const unknown = 'unknown';
 export const maskRow = ([label, text]: Row): Row => [maskPlaceholders(label), maskPlaceholders(text)];
 
 /** Returns a summary of the cluster as lab has understood it, so that the user can check it. */
-export function clusterSummary(configuration: Configuration, { simulations }: Answers): Row[] {
+export function clusterSummary(cluster: OwnCluster, { simulations }: Answers): Row[] {
+  const [configuration] = cluster.configurations;
   const manager = managerOf(configuration);
   const nodes =
     [clusterMembersOf(configuration), ...nodeLists(configuration)].find(({ length }) => length > 0) ?? [];
   const links = linksOf(configuration);
   const starts = simulations?.byNode.map(({ start }) => start) ?? possibleStarts(configuration, {});
   const [start = []] = starts.toSorted((a, b) => b.length - a.length);
-  const peers = unicastServers(configuration.keepalived).map(({ value }) => value);
-  const addresses = manager === 'keepalived' ? peers : ringAddresses(configuration);
-  const names = nodes.map(({ name }) => name).join(', ') || addresses.join(', ');
+  const otherNames = manager === 'keepalived' ? keepalivedNodes(cluster) : ringAddresses(configuration);
+  const names = nodes.map(({ name }) => name).join(', ') || otherNames.join(', ');
   const managerName = manager === 'pacemaker' ? 'Pacemaker' : (manager ?? 'no cluster manager');
   const rows: Row[] = [
     [
@@ -44,6 +45,13 @@ export function clusterSummary(configuration: Configuration, { simulations }: An
     ...truncate(mainChainsOf(configuration).map(chainText)).map((text): Row => ['data', text]),
   ];
   return rows.map(maskRow);
+}
+
+/** Names the servers as the election does, unless their unicast addresses show that there are more. */
+function keepalivedNodes(cluster: OwnCluster): string[] {
+  const names = serversOf(cluster).map(({ name }) => name);
+  const addresses = unicastServers(cluster.configurations[0].keepalived).map(({ value }) => value);
+  return names.length > 1 && names.length >= addresses.length ? names : addresses;
 }
 
 function quorumText(configuration: Configuration): string {

@@ -32,7 +32,7 @@ export function auditWithStoredAnswers(suite: Mocha.Suite, name: string) {
     const [configuration] = cluster.configurations;
     return {
       findings,
-      understood: clusterSummary(configuration, answers[0] ?? {}),
+      understood: clusterSummary(cluster, answers[0] ?? {}),
       consequences: failureOutcomes(configuration, answers[0] ?? {}, findings),
     };
   }

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { audit } from '../../../lab/own-cluster/audit/audit.ts';
 import { keepsFromStarting } from '../../../lab/own-cluster/audit/finding.ts';
+import { clusterSummary } from '../../../lab/own-cluster/audit/summary.ts';
 import { takenOnTrust } from '../../../lab/own-cluster/audit/trust.ts';
 import { holdersOf, settle } from '../../../lab/own-cluster/audit/vrrp/election.ts';
 import { electionOutcomes } from '../../../lab/own-cluster/audit/vrrp/outcomes.ts';
@@ -277,6 +278,12 @@ describe('the audit of keepalived', function () {
     expect(await serverCount({ 'keepalived.conf': master, 'keepalived-old.conf': backup })).to.equal(1);
     expect(await serverCount({ 'keepalived.conf': master, 'keepalived-2.conf': `${master}\n` })).to.equal(1);
     expect(await serverCount({ 'a.conf': conf(front(110)), 'b.conf': conf(back(100)) })).to.equal(1);
+  });
+
+  it('names the same servers in the summary as in the election', async () => {
+    const nodesOf = async (files: Files) => clusterSummary(await clusterOf(files), {})[0]?.[1];
+    expect(await nodesOf(weighted(0))).to.equal('ash, yew; keepalived');
+    expect(await nodesOf({ 'keepalived.conf': conf(front(100)) })).to.equal('unknown; keepalived');
   });
 
   it('prints what happens after each failure', async () => {
