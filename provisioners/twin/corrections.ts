@@ -1,7 +1,7 @@
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
-import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
+import { checkEdit } from '../parts/guest/check-edit.ts';
 import { allEditions, oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
@@ -31,33 +31,27 @@ interface Correction {
   release?: 12 | 13;
   caveat: string;
   steps: (nodes: readonly string[]) => PlanStep[];
-  /**
-   * The file that sed edits, and a text that it contains only afterwards. sed succeeds even if it changes
-   * nothing.
-   */
-  result?: { path: string; text: string };
 }
 
 const agents = '/usr/lib/ocf/resource.d';
 const iscsiTarget = `${agents}/heartbeat/iSCSITarget`;
+const packagedHint = 'use --set agents=packaged to run the agents unchanged';
 
 const corrections: readonly Correction[] = [
   {
     type: 'drbd',
     release: 13,
     caveat: 'crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced.',
-    steps: (nodes) => [fencePeerStep(nodes)],
-    result: { path: '/usr/lib/drbd/crm-fence-peer.sh', text: '[1-9]*) crmd=online' },
+    steps: (nodes) => [fencePeerStep(nodes, packagedHint)],
   },
   {
     type: 'portblock',
     release: 12,
     caveat: 'portblock is corrected, so that it finds its own iptables rule.',
     steps: (nodes) => [
-      portblockStep(nodes),
+      portblockStep(nodes, packagedHint),
       run(nodes, 'Replace the packaged portblock agent', [`cd ${agents}`, 'cp lab/portblock heartbeat/']),
     ],
-    result: { path: `${agents}/heartbeat/portblock`, text: '^DROP${w}[a-z0-9]*' },
   },
   {
     type: 'iSCSITarget',
@@ -66,9 +60,9 @@ const corrections: readonly Correction[] = [
     steps: (nodes) => [
       run(nodes, 'Let the agent create the default portal', [
         `sed -i 's/if \\[ $portal != \${OCF_RESKEY_portals_default} \\] ;/if true;/' ${iscsiTarget}`,
+        checkEdit(iscsiTarget, ['if true; then'], packagedHint),
       ]),
     ],
-    result: { path: iscsiTarget, text: 'if true; then' },
   },
   {
     type: 'iSCSITarget',
@@ -78,9 +72,9 @@ const corrections: readonly Correction[] = [
     steps: (nodes) => [
       run(nodes, 'Let the agent admit all initiators by default', [
         `sed -i 's/allowed_initiators=ALL}/allowed_initiators:-ALL}/' ${iscsiTarget}`,
+        checkEdit(iscsiTarget, ['allowed_initiators:-ALL}'], packagedHint),
       ]),
     ],
-    result: { path: iscsiTarget, text: 'allowed_initiators:-ALL}' },
   },
   {
     type: 'nfsserver',
@@ -104,7 +98,7 @@ export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] 
   const hint = `If your servers run Debian ${system.release}, use --set agents=packaged to keep the bug.`;
   if (managerOf(configuration) === 'heartbeat')
     addCaveat(mainFile, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
-  return corrections.flatMap(({ type, implementation, release = system.release, caveat, steps, result }) => {
+  return corrections.flatMap(({ type, implementation, release = system.release, caveat, steps }) => {
     const resource = resources
       .filter((each) => each.type === type)
       .find(
@@ -112,19 +106,6 @@ export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] 
       );
     if (resource === undefined || release !== system.release) return [];
     addCaveat(resource.at, `${caveat} ${hint}`);
-    return result === undefined ? steps(nodes) : [...steps(nodes), verificationStep(nodes, result)];
+    return steps(nodes);
   });
-}
-
-function verificationStep(
-  nodes: readonly string[],
-  { path, text }: { path: string; text: string },
-): PlanStep {
-  const message = [
-    `lab could not correct ${path}, because it differs from the version that lab knows`,
-    'hint: use --set agents=packaged to run the agents unchanged',
-  ];
-  return run(nodes, `Check that ${path} is corrected`, [
-    `grep -qF ${shellQuote(text)} ${path} || { printf '%s\\n' ${message.map(shellQuote).join(' ')} >&2; exit 1; }`,
-  ]);
 }

@@ -1,4 +1,5 @@
 import type { RunStep, WaitStep } from '../../../lab/stack/plans/plan.ts';
+import { checkEdit, packagedVersionHint } from '../guest/check-edit.ts';
 import { run, wait } from '../guest/steps.ts';
 import { statusCommand } from './pacemaker-status.ts';
 
@@ -24,14 +25,16 @@ export const noFailedStartCommand = `if ${statusCommand} | grep -q '<failure .* 
  * Patches DRBD's crm-fence-peer.sh on Debian 13, so that it understands the node states of newer Pacemaker
  * releases.
  */
-export function fencePeerStep(servers: readonly string[]): RunStep {
+export function fencePeerStep(servers: readonly string[], hint = packagedVersionHint): RunStep {
+  const handler = '/usr/lib/drbd/crm-fence-peer.sh';
   const timestampsToWords =
     'case $in_ccm in 0) in_ccm=false;; [1-9]*) in_ccm=true;; esac; case $crmd in 0) crmd=offline;; [1-9]*) crmd=online;; esac';
   return run(
     servers,
     'Patch crm-fence-peer.sh for the node state format of Pacemaker 3',
     [
-      `sed -i '/# if it is not enabled, no point in waiting for it/i ${timestampsToWords}' /usr/lib/drbd/crm-fence-peer.sh`,
+      `sed -i '/# if it is not enabled, no point in waiting for it/i ${timestampsToWords}' ${handler}`,
+      checkEdit(handler, ['[1-9]*) crmd=online'], hint),
     ],
     {
       why: 'Since 2.1.7, Pacemaker records node states as timestamps, but drbd-utils 9.22 expects words such as "online". The handler would wait 90 s for a fenced peer.',

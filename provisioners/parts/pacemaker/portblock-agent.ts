@@ -1,5 +1,6 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { clients, first } from '../cluster/machines.ts';
+import { checkEdit, packagedVersionHint } from '../guest/check-edit.ts';
 import { run, wait } from '../guest/steps.ts';
 
 const agents = '/usr/lib/ocf/resource.d';
@@ -18,7 +19,9 @@ export const portblockAgent = 'ocf:lab:portblock';
  * `DROP tcp`, but iptables 1.8.9 prints `DROP 6`. So it never finds the rule, and never removes it
  * (ClusterLabs/resource-agents, pull request 1924).
  */
-export function portblockStep(servers: readonly string[]): PlanStep {
+export function portblockStep(servers: readonly string[], hint = packagedVersionHint): PlanStep {
+  // The agent of Debian 13 needs no change, because its `prot` already matches both forms.
+  const workingPatterns = ['^DROP${w}[a-z0-9]*', '^DROP${w}${prot}'];
   return run(
     servers,
     'Install a corrected copy of the agent portblock',
@@ -26,6 +29,7 @@ export function portblockStep(servers: readonly string[]): PlanStep {
       `mkdir -p ${agents}/lab`,
       `sed 's/\\^DROP\${w}\${1}/^DROP\${w}[a-z0-9]*/' ${agents}/heartbeat/portblock > ${agents}/lab/portblock`,
       `chmod 755 ${agents}/lab/portblock`,
+      checkEdit(`${agents}/lab/portblock`, workingPatterns, hint),
     ],
     {
       why: 'The packaged agent does not recognise the rules of iptables 1.8.9, and would leave the port closed.',
