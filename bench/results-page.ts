@@ -24,7 +24,7 @@ const signs = [
   { sign: ' ?', meaning: '`?` means that no stall could be measured.' },
   {
     sign: outdated,
-    meaning: '`†` marks a verdict without current figures; the same command measures it again.',
+    meaning: '`†` marks a cell that is due to be measured. It shows only the expected verdict.',
   },
 ];
 

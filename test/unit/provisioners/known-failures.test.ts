@@ -72,8 +72,7 @@ describe('the known failures of the built-in stacks', () => {
 
   it('lose as many writes as docs/results.md shows, within 20 %', () => {
     for (const [key, text] of results) {
-      // The page has no figures for a cell that an earlier version measured. The list keeps those of that
-      // version.
+      // The page has no figures for a cell that is due to be measured.
       if (isDue(text)) continue;
       const shown = Number(/(\d+) lost/.exec(text)?.[1] ?? 0);
       expect(listed.get(key)?.lostWrites ?? 0, key).to.be.closeTo(shown, 0.2 * shown);
