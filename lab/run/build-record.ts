@@ -65,9 +65,11 @@ export function withExpectations(facts: RunRecord, { spec, lab, stage, earlier }
 export function recordOfFacts(material: RunMaterial): RunRecord {
   const { spec, scenario, lab, journal, data, stage, hostFacts, inspections } = material;
   const { stack, settings } = spec;
-  const events = [...journal.events, ...writerEvents(material), ...lockEvents(material.locks)].sort(
-    (a, b) => a.atMs - b.atMs,
-  );
+  const events = [
+    ...journal.events,
+    ...writerEvents(data, material.broken),
+    ...lockEvents(material.locks),
+  ].sort((a, b) => a.atMs - b.atMs);
   const windows = stage.windows.map((opened) => measureWindow(opened, material, events));
   const durationMs = round(journal.nowMs());
   return {
@@ -199,7 +201,7 @@ function measureWindow(
     if (stall === undefined) return [];
     const service = additionalServices.find(({ clients }) => clients.includes(writer.client));
     const own = service && { budget: additionalServiceBudget(service, window, spec, inWindow) };
-    return [{ client: writer.client, ...stall, seconds: round(stall.seconds * 1000) / 1000, ...own }];
+    return [roundedStall({ client: writer.client, ...stall, ...own })];
   });
   const firstServiceStalls = stalls.filter(({ budget }) => budget === undefined);
   const worst = highest(firstServiceStalls, ({ seconds }) => seconds);
@@ -208,7 +210,7 @@ function measureWindow(
     title,
     startMs,
     endMs,
-    stalls: stalls.map((stall) => ({ ...stall, startMs: round(stall.startMs), endMs: round(stall.endMs) })),
+    stalls,
     ...(ignoredClient !== undefined && { without: ignoredClient }),
     worst: worst?.client ?? null,
     stallSeconds: worst?.seconds ?? null,
@@ -218,14 +220,19 @@ function measureWindow(
   };
 }
 
+export function roundedStall(stall: Window['stalls'][number]): Window['stalls'][number] {
+  const { seconds, startMs, endMs } = stall;
+  return { ...stall, seconds: round(seconds * 1000) / 1000, startMs: round(startMs), endMs: round(endMs) };
+}
+
 /** Includes the second before the window, because a stall that began just before it is counted in full. */
 function eventsOfWindow({ startMs, endMs }: OpenedWindow, events: readonly TimelineEvent[]): TimelineEvent[] {
   return eventsDuring(events, { startMs: startMs - 1000, endMs });
 }
 
-function clientResult(
+export function clientResult(
   writer: WriterData,
-  readBacks: ReadBackResult | null,
+  readBacks: Pick<ReadBackResult, 'texts'> | null,
   windows: readonly Window[],
 ): ClientResult {
   const samples = [...writer.samples].sort((a, b) => a.dueMs - b.dueMs);
@@ -266,7 +273,7 @@ function clientEvent(
   return [{ atMs: round(atMs), uncertaintyMs: 0, source: 'probe', node, kind, text }];
 }
 
-function writerEvents({ data, broken }: RunMaterial): TimelineEvent[] {
+export function writerEvents(data: readonly WriterData[], broken: string | null): TimelineEvent[] {
   return data.flatMap(({ client, samples, abandonedMs = null }) => [
     ...failingStretches(samples).flatMap(({ startMs, operations, error }) =>
       clientEvent(startMs, client, 'writes-fail', `${operations} writes fail with ${error}`),
@@ -276,7 +283,7 @@ function writerEvents({ data, broken }: RunMaterial): TimelineEvent[] {
   ]);
 }
 
-function lockEvents(lock: RunRecord['locks']): TimelineEvent[] {
+export function lockEvents(lock: RunRecord['locks']): TimelineEvent[] {
   if (lock === null) return [];
   const { holder } = lock;
   return [

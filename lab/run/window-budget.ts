@@ -16,11 +16,7 @@ export function budgetOf(
   { stack, settings, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
   phases?: Window['phases'],
 ): Budget {
-  if (maxStallSeconds !== undefined)
-    return {
-      seconds: maxStallSeconds,
-      terms: [{ name: 'max-stall', seconds: maxStallSeconds, from: 'set by the user' }],
-    };
+  if (maxStallSeconds !== undefined) return maxStallBudget(maxStallSeconds);
   const budget =
     window.cause === 'none'
       ? noTakeoverBudget(window)
@@ -71,4 +67,8 @@ function withTakeoverDelay(budget: Budget, heldUpMs: number | undefined): Budget
       { name: 'retransmission', seconds, from: backoff, phases: ['reconnect'] },
     ],
   };
+}
+
+export function maxStallBudget(seconds: number): Budget {
+  return { seconds, terms: [{ name: 'max-stall', seconds, from: 'set by the user' }] };
 }

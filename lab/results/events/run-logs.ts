@@ -22,16 +22,27 @@ export const isLog = (file: string): boolean =>
  *   run began
  */
 export function runLogsOf(
-  { events, durationMs }: Pick<RunRecord, 'events' | 'durationMs'>,
+  run: Pick<RunRecord, 'events' | 'durationMs'>,
   logs: readonly (readonly [file: string, log: string])[],
   timeBeforeRun: (line: LogLine) => number | undefined = () => undefined,
 ): TimelineEvent[] {
   const lines = logs.flatMap(([file, log]) => parseLog(file.split('/')[1] ?? '', log));
   const distinct = [...new Map(lines.map((line) => [`${line.atMs} ${keyOf(line)}`, line])).values()];
+  return notableLines(run, distinct, clockOffsets(distinct, run.events, timeBeforeRun));
+}
+
+/**
+ * Returns the lines that show something, or report trouble or progress, within the limits of a record.
+ * @param offsetOf returns what must be added to the time of a line, to put it on the clock of the run
+ */
+export function notableLines(
+  { events, durationMs }: Pick<RunRecord, 'events' | 'durationMs'>,
+  lines: readonly LogLine[],
+  offsetOf: (line: LogLine) => number,
+): TimelineEvent[] {
   const known = new Set(events.map(keyOf));
-  const offsetOf = clockOffsets(distinct, events, timeBeforeRun);
   const counts = new Map<string, number>();
-  return distinct
+  return lines
     .filter((line) => !known.has(keyOf(line)))
     .map((line) =>
       withDetails({

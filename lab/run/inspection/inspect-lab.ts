@@ -1,14 +1,13 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Lab } from '../../provider.ts';
 import { Inspection, type OutageInspection } from '../../results/cluster/inspection.ts';
 import { LabError, ignoring } from '../../util/errors.ts';
 import { readOrEmpty, replaceFile } from '../../util/files/files.ts';
 import { hostWork } from '../../util/time/lab-clock.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 import { askPacemaker } from './ask-pacemaker.ts';
-import { inspectMachines } from './inspect-machines.ts';
+import { inspectMachines, type InspectedMachine } from './inspect-machines.ts';
 
 /** The file in the folder of a lab that keeps the inspection of the healthy cluster. */
 export const healthyFile = 'inspection.json';
@@ -24,7 +23,10 @@ export type HealthyInspection = z.infer<typeof HealthyInspection>;
 
 /** What an inspection must know about a cluster. */
 export interface InspectedCluster {
-  lab: Pick<Lab, 'machines' | 'topology'>;
+  lab: {
+    machines: readonly InspectedMachine[];
+    topology: { nodes: readonly { name: string; role: string }[] };
+  };
   hasPacemaker: boolean;
   /** The first address of each service. */
   serviceAddresses: readonly string[];
@@ -37,11 +39,18 @@ export async function saveHealthyInspection(
   cluster: InspectedCluster,
   signal: AbortSignal,
 ): Promise<void> {
+  const healthy = await inspectHealthy(cluster, signal);
+  await hostWork(replaceFile(join(directory, healthyFile), `${JSON.stringify(healthy)}\n`, { flush: false }));
+}
+
+export async function inspectHealthy(
+  cluster: InspectedCluster,
+  signal: AbortSignal,
+): Promise<HealthyInspection> {
   const clocks = await readClocks(cluster.lab, signal);
   const { proofs: _, ...inspection } = await inspectLab(cluster, { isHealthy: true }, signal);
   signal.throwIfAborted();
-  const healthy: HealthyInspection = { schema: 1, clocks, inspection };
-  await hostWork(replaceFile(join(directory, healthyFile), `${JSON.stringify(healthy)}\n`, { flush: false }));
+  return { schema: 1, clocks, inspection };
 }
 
 /** Returns undefined if the cluster was frozen by a version of lab that asked other questions, or none. */

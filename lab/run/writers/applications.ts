@@ -9,6 +9,7 @@ import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { pause, waitFor, type PollResult } from '../../util/time/wait.ts';
 import { clientFolder, startCaller, type Caller, type RepeatedCommand } from './caller.ts';
 import { readClientFiles } from './client-files.ts';
+import type { WriterMachines } from './writer.ts';
 
 /** The user's own client and the load, on all clients. They run beside the built-in writers. */
 export interface Applications {
@@ -37,7 +38,48 @@ const maxInitialFailures = 10;
 /** The load is timed over this many calls, before the scenario and after it. */
 const timedCalls = 4;
 
+/** The clients on which applications run, and what must be done on them first. */
+export interface ApplicationPlace extends WriterMachines {
+  jobs: readonly RepeatedCommand[];
+  install(job: RepeatedCommand, signal: AbortSignal): Promise<void>;
+  /**
+   * Stores the numbers of the calls that have succeeded, for `client.verify`. Returns the path of that file.
+   */
+  prepareVerification(client: string, succeeded: string, signal: AbortSignal): Promise<string>;
+}
+
 export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, runStartMs: number): Applications {
+  let files: ReturnType<typeof readClientFiles> | undefined;
+  const place: ApplicationPlace = {
+    machine: (client) => lab.machine(client),
+    get jobs() {
+      return commandsToRun(lab, stack, settings);
+    },
+    install: async (job, signal) => {
+      const machine = lab.machine(job.client);
+      const own = job.kind === 'own' ? await (files ??= readClientFiles(settings, '.')) : [];
+      const folders = new Set(own.map(({ path }) => `${clientFolder}/${path}`.replace(/\/[^/]*$/, '')));
+      await machine.exec(`mkdir -p ${[clientFolder, ...folders].map(shellQuote).join(' ')}`, { signal });
+      for (const { path, content } of own) await machine.upload(`${clientFolder}/${path}`, content, 0o755);
+      // Flush the uploaded files, because the scenario may power off the client.
+      await machine.exec(`sync -f ${clientFolder}`, { signal });
+    },
+    prepareVerification: async (client, succeeded, signal) => {
+      const machine = lab.machine(client);
+      await machine.upload(`${clientFolder}.succeeded`, succeeded, 0o644);
+      // Drop the client's page cache, which could still hold data that the server has lost.
+      await machine.exec('echo 3 >/proc/sys/vm/drop_caches', { signal, allowFailure: true });
+      return `${clientFolder}.succeeded`;
+    },
+  };
+  return runApplications(place, settings, runStartMs);
+}
+
+export function runApplications(
+  place: ApplicationPlace,
+  settings: Settings,
+  runStartMs: number,
+): Applications {
   const limitMs = 1000 * Number(settings['client.wait'] ?? applicationDefaults.timeoutSeconds);
   const running: Caller[] = [];
   const onLiveClients = (): Caller[] => running.filter(({ writer }) => !writer.away);
@@ -48,13 +90,10 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, runSt
     const succeeded = (await caller.stop()).map((call) => `${call}\n`).join('');
     const command = settings['client.verify'];
     if (job.kind !== 'own' || command === undefined) return;
-    const machine = lab.machine(job.client);
-    await machine.upload(`${clientFolder}.succeeded`, succeeded, 0o644);
-    // Drop the client's page cache, which could still hold data that the server has lost.
-    await machine.exec('echo 3 >/proc/sys/vm/drop_caches', { signal, allowFailure: true });
-    const environment = { ...job.environment, LAB_SUCCEEDED: `${clientFolder}.succeeded` };
+    const succeededFile = await place.prepareVerification(job.client, succeeded, signal);
+    const environment = { ...job.environment, LAB_SUCCEEDED: succeededFile };
     const runOnce = { ...job, command: String(command), intervalMs: 1e9, environment };
-    const verifier = await startCaller(lab, runOnce, runStartMs);
+    const verifier = await startCaller(place, runOnce, runStartMs);
     await waitAtMost(timeoutMs, signal, () => verifier.calls > 0).finally(verifier.stop);
     result.verified = verifier.result.failures[0] ?? verifier.result.unfinished ?? verifier.calls > 0;
   };
@@ -65,16 +104,9 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, runSt
     },
 
     start: async (signal) => {
-      const files = await readClientFiles(settings, '.');
-      for (const job of commandsToRun(lab, stack, settings)) {
-        const machine = lab.machine(job.client);
-        const own = job.kind === 'own' ? files : [];
-        const folders = new Set(own.map(({ path }) => `${clientFolder}/${path}`.replace(/\/[^/]*$/, '')));
-        await machine.exec(`mkdir -p ${[clientFolder, ...folders].map(shellQuote).join(' ')}`, { signal });
-        for (const { path, content } of own) await machine.upload(`${clientFolder}/${path}`, content, 0o755);
-        // Flush the uploaded files, because the scenario may power off the client.
-        await machine.exec(`sync -f ${clientFolder}`, { signal });
-        running.push(await startCaller(lab, job, runStartMs));
+      for (const job of place.jobs) {
+        await place.install(job, signal);
+        running.push(await startCaller(place, job, runStartMs));
       }
       for (const caller of running) {
         const { writer, job, result } = caller;

@@ -1,9 +1,9 @@
-import type { Lab } from '../../provider.ts';
 import type { Application, FailedCall } from '../../results/clients/applications.ts';
 import { labClock } from '../../util/time/lab-clock.ts';
 import { printableLines } from '../../util/text/printable.ts';
 import { clientProgram } from './client-program.ts';
-import { parseSample, startWriterProgram } from './writer.ts';
+import { parseSample, startWriterProgram, type WriterMachines } from './writer.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /** The working folder of the command in the guest. The user's files are uploaded to it. */
 export const clientFolder = '/var/lib/lab/client';
@@ -13,6 +13,9 @@ export type RepeatedCommand = Pick<Application, 'kind' | 'client' | 'bytes'> & {
   command: string;
   intervalMs: number;
   environment: Record<string, string | number>;
+  /** The folder in which it runs (default: `clientFolder`). */
+  folder?: string;
+  lifetimeSeconds?: number;
 };
 
 export type Caller = Awaited<ReturnType<typeof startCaller>>;
@@ -21,8 +24,17 @@ export type Caller = Awaited<ReturnType<typeof startCaller>>;
  * Calls a command repeatedly on a client. `result` is complete after `stop`, which returns the successful
  * calls' indexes.
  */
-export async function startCaller(lab: Lab, job: RepeatedCommand, runStartMs: number) {
-  const { kind, client, bytes, command, intervalMs, environment } = job;
+export async function startCaller(lab: WriterMachines, job: RepeatedCommand, runStartMs: number) {
+  const {
+    kind,
+    client,
+    bytes,
+    command,
+    intervalMs,
+    environment,
+    folder = clientFolder,
+    lifetimeSeconds,
+  } = job;
   const samples: Application['samples'] = { intervalMs, dueMs: [], startMs: [], endMs: [], error: [] };
   const result: Application = { kind, client, ...(bytes && { bytes }), samples, failures: [], stoppedMs: 0 };
   const counters = { calls: 0, lastCallMs: 0 };
@@ -44,8 +56,18 @@ export async function startCaller(lab: Lab, job: RepeatedCommand, runStartMs: nu
     Object.assign(counters, { calls: sample.sequence + 1, lastCallMs: sample.endMs - sample.startMs });
     pending = undefined;
   };
-  const extraArguments = [`cd ${clientFolder} || exit\n${command}`, ...Object.entries(environment).flat()];
-  const program = { program: clientProgram('application'), path: '', intervalMs, extraArguments, onLine };
+  const extraArguments = [
+    `cd ${shellQuote(folder)} || exit\n${command}`,
+    ...Object.entries(environment).flat(),
+  ];
+  const program = {
+    program: clientProgram('application'),
+    path: '',
+    intervalMs,
+    extraArguments,
+    lifetimeSeconds,
+    onLine,
+  };
   const writer = await startWriterProgram(lab, client, program, runStartMs);
   let stopped: Promise<number[]> | undefined;
   const stop = async (): Promise<number[]> => {

@@ -11,6 +11,8 @@ export const clientPrograms = {
   'lock-contender': ['common.pl', 'lock-common.pl', 'lock-contender.pl'],
 } as const;
 
-export function clientProgram(name: keyof typeof clientPrograms): string {
-  return clientPrograms[name].map((file) => guestProgram(new URL(file, import.meta.url))).join('\n');
+/** @param isDirect false for a file system that refuses O_DIRECT */
+export function clientProgram(name: keyof typeof clientPrograms, { isDirect } = { isDirect: true }): string {
+  const values = { syncFlags: isDirect ? 'O_DIRECT | O_DSYNC' : 'O_DSYNC' };
+  return clientPrograms[name].map((file) => guestProgram(new URL(file, import.meta.url), values)).join('\n');
 }

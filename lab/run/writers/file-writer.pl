@@ -22,7 +22,7 @@ sub allocate {
 }
 sub operate {
   my ($n, $record) = @_;
-  unless ($file) { sysopen $file, $path, O_WRONLY | O_CREAT | O_DIRECT | O_DSYNC, 0644 or do { undef $file; return $! + 0 } }
+  unless ($file) { sysopen $file, $path, O_WRONLY | O_CREAT | __syncFlags__, 0644 or do { undef $file; return $! + 0 } }
   substr $buffer, $shift, length $record, $record;
   sysseek $file, $n * $slot, 0 or return $! + 0;
   my $written = syswrite $file, $buffer, $slot, $shift;

@@ -1,9 +1,10 @@
-import type { Machine, RunningCommand } from '../../machines/machine.ts';
+import type { RunningCommand } from '../../machines/machine.ts';
 import { perlCommand } from '../../util/programs/guest-program.ts';
 import { labClock } from '../../util/time/lab-clock.ts';
 import { waitFor, type PollResult } from '../../util/time/wait.ts';
 import { clientProgram } from './client-program.ts';
 import type { LockTry } from './nfs-lock.ts';
+import type { WriterMachine } from './writer.ts';
 
 /**
  * The interval between attempts to get the lock. Each attempt only costs a few small requests to the server.
@@ -44,7 +45,7 @@ interface LockContender extends LockProgram {
 }
 
 export async function startLockHolder(
-  machine: Machine,
+  machine: WriterMachine,
   path: string,
   runStartMs: number,
 ): Promise<LockHolder> {
@@ -76,7 +77,7 @@ export async function startLockHolder(
 }
 
 export async function startLockContender(
-  machine: Machine,
+  machine: WriterMachine,
   path: string,
   runStartMs: number,
 ): Promise<LockContender> {
@@ -133,7 +134,7 @@ export function parseLockLine(
   return { what, startMs: Number(start), endMs: Number(end), result: result ?? '' };
 }
 
-function commandFor(name: 'lock-holder' | 'lock-contender', machine: Machine, path: string): string {
+function commandFor(name: 'lock-holder' | 'lock-contender', machine: WriterMachine, path: string): string {
   return `exec ${perlCommand(clientProgram(name), machine.name, path, tryEveryMs, lifetimeSeconds)}`;
 }
 
@@ -141,7 +142,7 @@ function commandFor(name: 'lock-holder' | 'lock-contender', machine: Machine, pa
  * Converts a time of the client's clock to host time. Returns the line's arrival time if the clock was not
  * read yet.
  */
-function toHostMs(machine: Machine, guestMs: number, hostMs: number): number {
+function toHostMs(machine: WriterMachine, guestMs: number, hostMs: number): number {
   return machine.monotonicClock.toHost(guestMs)?.hostMs ?? hostMs;
 }
 

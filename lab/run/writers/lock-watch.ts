@@ -6,6 +6,7 @@ import { clientsOf } from '../../machines/topology.ts';
 import { startLockContender, startLockHolder } from './lock-clients.ts';
 import type { Lab } from '../../provider.ts';
 import type { Workload } from '../../stack.ts';
+import type { WriterMachine } from './writer.ts';
 
 /** Holds a lock on one client, and tries to get it on another one until the end of the run. */
 export interface LockWatch {
@@ -39,19 +40,33 @@ const stopTimeoutMs = 3000;
  * Starts the NFS lock test: the first client locks a file on the export, and the second keeps trying to lock
  * it too.
  */
-export const startLockWatch: StartLockWatch = async (lab, workload, { runStartMs, signal }) => {
+export const startLockWatch: StartLockWatch = async (lab, workload, at) => {
   const [first, second] = clientsOf(lab.topology).map(({ name }) => lab.machine(name));
   if (workload.kind !== 'nfs-append' || first === undefined) return nothingToWatch;
   const path = `${workload.directory}/lock-${hexToken('lock', 4)}`;
-  const holder = await startLockHolder(first, path, runStartMs);
+  return await watchLock({ machine: first, path }, second && { machine: second, path }, at);
+};
+
+/** A client, and the path at which it sees the file that is locked. */
+export interface LockClient {
+  machine: WriterMachine;
+  path: string;
+}
+
+export async function watchLock(
+  first: LockClient,
+  second: LockClient | undefined,
+  { runStartMs, signal }: { runStartMs: number; signal: AbortSignal },
+): Promise<LockWatch> {
+  const holder = await startLockHolder(first.machine, first.path, runStartMs);
   const stopHolder = async (error: unknown): Promise<never> => {
     await holder.stop(stopTimeoutMs);
     throw error;
   };
   const taken = await holder.taken(lockTimeoutMs, signal).catch(ignoring(TimeoutError)).catch(stopHolder);
   const facts: Omit<LockFacts, 'holderEndedMs' | 'contenderEndedMs' | 'mountOptions' | 'tries'> = {
-    holder: first.name,
-    contender: second?.name ?? null,
+    holder: first.machine.name,
+    contender: second?.machine.name ?? null,
     takenMs: taken?.error === null ? taken.atMs : null,
     takeError: taken?.error ?? null,
     lastTry: null,
@@ -61,7 +76,7 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { runStartMs
   let contender =
     second === undefined || facts.takenMs === null
       ? undefined
-      : await startLockContender(second, path, runStartMs).catch(stopHolder);
+      : await startLockContender(second.machine, second.path, runStartMs).catch(stopHolder);
   let stopped: Promise<NfsLock> | undefined;
   let triesBeforeReboot: readonly LockTry[] = [];
   let triesWhileHeld: number | undefined;
@@ -80,7 +95,7 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { runStartMs
       if (contender.endedMs() !== null) {
         // The contender's client has rebooted, so start the contender again.
         triesBeforeReboot = contender.tries;
-        contender = await startLockContender(second, path, runStartMs);
+        contender = await startLockContender(second.machine, second.path, runStartMs);
       }
       facts.lastTry = await contender.tryNow(timeoutMs, inner).catch(ignoring(TimeoutError));
       triesWhileHeld = contender.tries.length;
@@ -91,7 +106,7 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { runStartMs
     },
     stop: () => (stopped ??= end()),
   };
-};
+}
 
 const nothingToWatch: LockWatch = {
   conclude: () => Promise.resolve(),

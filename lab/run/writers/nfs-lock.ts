@@ -104,7 +104,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
 }
 
 /** The option that keeps locks on the client (nfs(5)); undefined if locks are held on the server. */
-function localLockOption(mountOptions: string | null): string | undefined {
+export function localLockOption(mountOptions: string | null): string | undefined {
   const options = (mountOptions ?? '').split(',');
   return options.find((option) => ['nolock', 'local_lock=all', 'local_lock=posix'].includes(option));
 }

@@ -10,7 +10,7 @@ import { startWriterProgram, type WriterProgram } from './writer.ts';
  * A writer on a block device allocates this much of its file in advance. That is enough for most runs; later
  * records extend the file.
  */
-const allocatedSectors = 4096;
+export const allocatedSectors = 4096;
 
 export const startWriter: StartWriter = (lab, client, workload, runStartMs) => {
   const { directory, intervalMs } = workload;

@@ -2,9 +2,8 @@ import { InfrastructureError } from '../../util/errors.ts';
 import type { ClockTrack } from '../../machines/clock.ts';
 import { labClock } from '../../util/time/lab-clock.ts';
 import { crcOf, payloadOf } from './written-records.ts';
-import type { RunningCommand } from '../../machines/machine.ts';
+import type { Machine, RunningCommand } from '../../machines/machine.ts';
 import type { LedgerEntry, RunningWriter, WriterData } from '../../probe.ts';
-import type { Lab } from '../../provider.ts';
 import { perlCommand } from '../../util/programs/guest-program.ts';
 import type { Sample } from '../../results/clients/stall.ts';
 
@@ -22,8 +21,14 @@ interface ProgramRun {
 
 /** `usualLatencyMs` is the median of this many of the latest acknowledged operations. */
 const latestSamples = 9;
-/** The program exits after this many seconds, in case lab was killed. */
-const lifetimeSeconds = 3600;
+const defaultLifetimeSeconds = 3600;
+
+/** All that a writer needs of its client. */
+export type WriterMachine = Pick<Machine, 'name' | 'stream' | 'monotonicClock'>;
+
+export interface WriterMachines {
+  machine(client: string): WriterMachine;
+}
 
 /** One of the Perl programs from client-program.ts, and its arguments. */
 export interface WriterProgram {
@@ -34,6 +39,8 @@ export interface WriterProgram {
   extraArguments?: readonly (string | number)[];
   /** How much longer than 15 s `stop` waits for the last operation to return. */
   extraStopMs?: number;
+  /** The program exits after this time, in case lab was killed (default: an hour). */
+  lifetimeSeconds?: number | undefined;
   /** Called with each line of the program's output. */
   onLine?: (line: string, hostMs: number) => void;
 }
@@ -44,9 +51,17 @@ export interface WriterProgram {
  * @param runStartMs when the run began, on `labClock`
  */
 export async function startWriterProgram(
-  lab: Lab,
+  lab: WriterMachines,
   client: string,
-  { program, path, intervalMs, extraArguments = [], extraStopMs = 0, onLine }: WriterProgram,
+  {
+    program,
+    path,
+    intervalMs,
+    extraArguments = [],
+    extraStopMs = 0,
+    lifetimeSeconds = defaultLifetimeSeconds,
+    onLine,
+  }: WriterProgram,
   runStartMs: number,
 ): Promise<RunningWriter & { writeToStdin(text: string): void }> {
   const machine = lab.machine(client);

@@ -1,10 +1,8 @@
 import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Hopeless } from '../../../lab/stack/plans/plan.ts';
-import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
-import { syslogLine } from '../../../lab/results/events/log-lines.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
-import type { MonitorEvent, Settings } from '../../../lab/stack.ts';
+import type { Settings } from '../../../lab/stack.ts';
 import type { OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
@@ -18,6 +16,7 @@ import { startUnit } from '../boot-script.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
+import { parseKeepalivedLine } from '../../parts/keepalived/keepalived-log.ts';
 
 /**
  * Kernel and network events that show that a resource has started. keepalived does not log what its scripts
@@ -169,12 +168,4 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     ],
     timerSettings: ['advert_int'],
   };
-}
-
-function parseKeepalivedLine(line: string): MonitorEvent<EventKind> | undefined {
-  const parsed = syslogLine(line);
-  if (parsed?.tag.startsWith('Keepalived') !== true) return undefined;
-  const state = /\bEntering (MASTER|BACKUP|FAULT) STATE/.exec(parsed.text)?.[1];
-  const kind = state === undefined ? 'log' : state === 'MASTER' ? 'became-master' : 'became-backup';
-  return { source: 'cluster', kind, text: parsed.text.trim(), guestMs: parsed.guestMs };
 }
