@@ -71,6 +71,9 @@ export const mayImport = {
   'lab/run':
     'lab/explain lab/run/analysis lab/run/inspection lab/check.ts lab/checks lab/machines/fabric lab/fault.ts lab/machines lab/stack/plans lab/probe.ts lab/provider.ts ' +
     'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/results/state lab/results/store lab/util lab/run/writers',
+  // It may import no provider and no fault, so nothing that changes a machine is within its reach.
+  'lab/real-cluster':
+    'lab/machines lab/probe.ts lab/results lab/run lab/run/analysis lab/run/inspection lab/run/writers lab/stack lab/stack.ts lab/util provisioners',
   'lab/campaigns/workers':
     'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/inspection lab/scenario.ts lab/stack lab/stack.ts lab/util',
   'lab/campaigns/hunt':

@@ -133,22 +133,25 @@ const linuxSuites = () => [
     ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],
   ),
 ];
+/** Its machines run in real time, so it has the host to itself, after all other suites. */
+const realCluster = ['a measurement of a real cluster', suite('real-cluster')];
 const runsAll = isLinux && unitOnly === undefined;
 const suites = [...(runsAll ? linuxSuites() : []), ['unit tests', [process.execPath, ...unitTests.args]]];
+const lastSuites = runsAll ? withAllSuites(realCluster) : [];
 /** What does not apply to this host. It counts neither as passed nor as failed. */
 const notRun = isLinux
   ? withAllSuites(
       ...(hasWindowsNode ? [] : [`${windows[0]}: NOT RUN, needs micromamba or LAB_TEST_WINDOWS_NODE`]),
     )
   : [
-      ...withAllSuites('the installed package'),
+      ...withAllSuites('the installed package', realCluster[0]),
       ...linuxSuites().map(([title]) => title),
       `in test/unit, ${unitTests.leftOut.join(', ')}`,
     ].map((title) => `${title}: needs Linux`);
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 process.on('exit', () => {
-  const left = suites.map(([title]) => `== ${title}: not started`);
+  const left = [...suites, ...lastSuites].map(([title]) => `== ${title}: not started`);
   process.stdout.write(
     `\n${[...failures, ...headings, ...notRun.map((line) => `== ${line}`), ...left].join('\n')}\n`,
   );
@@ -171,7 +174,7 @@ if (runsAll) {
   else failed += 1;
 }
 const prepare = async () => {
-  for (const name of ['shellcheck', ...withAllSuites('keepalived', 'vagrant', 'wine')])
+  for (const name of ['shellcheck', ...withAllSuites('keepalived', 'ssh', 'vagrant', 'wine')])
     await run(`install ${name}`, script('install-packages.ts', name));
   // It packs the checkout, which writes dist/ again, so no other suite may run meanwhile.
   if (hasAllSuites) await tally(['the installed package', suite('package')]);
@@ -182,9 +185,10 @@ const found = unitOnly ? { passed: 0, failed: 0 } : await staticChecks(folder, {
 passed += found.passed;
 failed += found.failed;
 await prepared;
-const lane = async () => {
-  for (let next = suites.shift(); next !== undefined; next = suites.shift()) await tally(next);
+const lane = async (queue) => {
+  for (let next = queue.shift(); next !== undefined; next = queue.shift()) await tally(next);
 };
-await Promise.all([images, ...Array.from({ length: lanes }, lane)]);
+await Promise.all([images, ...Array.from({ length: lanes }, () => lane(suites))]);
+await lane(lastSuites);
 await remove();
 process.exitCode = failed === 0 ? 0 : 1;

@@ -1,11 +1,11 @@
 // `npm test` installs programs that only the tests need: `install-packages.ts shellcheck`, `keepalived`,
-// `vagrant` or `wine`. A failure is only a note.
+// `ssh`, `vagrant` or `wine`. A failure is only a note.
 import { cacheFolder } from '../lab/machines/host/folders.ts';
 import { ensureHostPackages } from '../lab/machines/host/install.ts';
 import { thisHost } from '../lab/machines/host/programs.ts';
 import { HostError } from '../lab/util/errors.ts';
 import { silent } from '../lab/util/progress.ts';
-import { keepalivedNeeds, shellcheckNeeds, vagrantNeeds, wineNeeds } from './needs.ts';
+import { keepalivedNeeds, shellcheckNeeds, sshNeeds, vagrantNeeds, wineNeeds } from './needs.ts';
 
 try {
   await ensureHostPackages({
@@ -15,8 +15,9 @@ try {
     progress: silent,
     signal: AbortSignal.timeout(10 * 60_000),
     wanted:
-      { keepalived: keepalivedNeeds, vagrant: vagrantNeeds, wine: wineNeeds }[process.argv[2] ?? ''] ??
-      shellcheckNeeds,
+      { keepalived: keepalivedNeeds, ssh: sshNeeds, vagrant: vagrantNeeds, wine: wineNeeds }[
+        process.argv[2] ?? ''
+      ] ?? shellcheckNeeds,
   });
 } catch (error) {
   if (!(error instanceof HostError)) throw error;

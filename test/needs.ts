@@ -46,3 +46,6 @@ export const wineNeeds = needs({
   '/usr/lib/wine/wine64-preloader': 'wine64-preloader',
   'x86_64-w64-mingw32-gcc': 'gcc-mingw-w64-x86-64-win32',
 });
+
+/** For test:real-cluster. */
+export const sshNeeds = needs({ ssh: 'openssh-client' });

@@ -6,6 +6,11 @@ import { groupBy } from '../util/group-by.ts';
 /** The largest acceptable uncertainty of a clock, given that phases are reported in tenths of a second. */
 const clockLimitMs = 50;
 /**
+ * A real cluster may be far away. That only blurs the phases, because a client times its stall by its own
+ * clock.
+ */
+const remoteClockLimitMs = 250;
+/**
  * The fraction of the writes before the first fault that may start more than one write interval late. Some
  * always do on an emulated machine, where a typical write takes nearly a whole interval.
  */
@@ -50,7 +55,7 @@ export const measurementSound: Check = {
     // records lack this event.
     const started = record.events.find(({ source, kind }) => source === 'lab' && kind === 'schedule-kept');
     return combineJudgements([
-      judgeHost(record),
+      ...(record.measurement === undefined ? [judgeHost(record)] : []),
       ...judgeLoad(record, firstFaultMs),
       judgeClocks(record),
       ...record.clients.map((client) => judgeSchedule(client, started?.atMs ?? 0, firstFaultMs)),
@@ -146,17 +151,18 @@ function busyHost({ steal, others }: Load, { when, fromMs, toMs }: Period): stri
   return messages;
 }
 
-function judgeClocks({ clocks, clients }: RunRecord): Judgement {
+function judgeClocks({ clocks, clients, measurement }: RunRecord): Judgement {
+  const limitMs = measurement === undefined ? clockLimitMs : remoteClockLimitMs;
   const unread = clients.find(
     ({ name }) => !clocks.some((clock) => clock.node === name && clock.readings > 0),
   );
   if (unread !== undefined)
     return { verdict: 'unknown', message: `the clock of ${unread.name} was never read` };
   const worst = clocks.reduce((a, b) => (b.uncertaintyMs > a.uncertaintyMs ? b : a));
-  return worst.uncertaintyMs > clockLimitMs
+  return worst.uncertaintyMs > limitMs
     ? {
         verdict: 'unknown',
-        message: `the clock of ${worst.node} is only known to ±${worst.uncertaintyMs.toFixed(1)} ms (limit: ${clockLimitMs} ms)`,
+        message: `the clock of ${worst.node} is only known to ±${worst.uncertaintyMs.toFixed(1)} ms (limit: ${limitMs} ms)`,
       }
     : { verdict: 'pass', message: `all clocks are known to ±${worst.uncertaintyMs.toFixed(1)} ms or better` };
 }

@@ -5,7 +5,7 @@ import {
   unreadReplicas,
   whyUnchecked,
 } from '../results/clients/missing-writes.ts';
-import type { ClientResult, ReadBack } from '../results/record.ts';
+import { writesData, type ClientResult, type ReadBack } from '../results/record.ts';
 import { groupBy } from '../util/group-by.ts';
 
 /**
@@ -15,7 +15,8 @@ import { groupBy } from '../util/group-by.ts';
 export const noAcknowledgedWriteLost: Check = {
   name: 'no-acknowledged-write-lost',
   judge(record) {
-    const { clients, unseenLoss } = record;
+    const { unseenLoss } = record;
+    const clients = record.clients.filter((client) => writesData(client, record));
     if (clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
     const { verdict, message } = combineJudgements([
       ...clients.map(judgeClient),

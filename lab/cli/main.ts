@@ -18,7 +18,7 @@ export async function main(argv: readonly string[]): Promise<never> {
     stdin: process.stdin,
     stdout: process.stdout,
     stderr: process.stderr,
-    signal: interruption.signal,
+    ...interruption,
   });
   // Writes to a pipe are asynchronous in Node.js, so wait for them; exiting at once would truncate the
   // output.
@@ -43,6 +43,7 @@ export async function runCommandLine(
   let code: number = exitCode.pass;
   const context: CliContext = {
     ...process,
+    argv,
     exitWith: (asked) => {
       code = asked;
     },
@@ -109,15 +110,21 @@ function stackTraceOf(error: unknown): string {
 }
 
 /** The first Ctrl-C makes lab heal its faults and clean up; the second exits at once. */
-function listenForInterrupts(): AbortController {
+function listenForInterrupts(): Required<Pick<CliContext, 'signal' | 'onNextInterrupt'>> {
   const controller = new AbortController();
-  const onSignal = (): void => {
+  let ownHandler: (() => void) | undefined;
+  const interrupt = (): void => {
     if (controller.signal.aborted) process.exit(exitCode.interrupted);
     process.stderr.write('\ninterrupted: healing faults and cleaning up (Ctrl-C again exits at once)\n');
     controller.abort(new InterruptedError());
   };
+  const onSignal = (): void => {
+    const handler = ownHandler ?? interrupt;
+    ownHandler = undefined;
+    handler();
+  };
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, onSignal);
-  return controller;
+  return { signal: controller.signal, onNextInterrupt: (handler) => (ownHandler = handler) };
 }
 
 /**
@@ -127,7 +134,8 @@ function listenForInterrupts(): AbortController {
 function ignoreBrokenPipes(): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {
-      if (error.code !== 'EPIPE') throw error;
+      // A terminal that has been closed gives EIO.
+      if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
     });
 }
 

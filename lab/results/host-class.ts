@@ -11,6 +11,7 @@ export function hostClassOf({ accelerator, host }: Pick<RunRecord, 'accelerator'
     const { mips, flushMs } = host;
     return mips === undefined ? virtual : `${virtual} / ${oneLine(mips)} MIPS / flush ${flushMs} ms`;
   }
+  if (accelerator === 'real') return realCluster;
   const cpu = oneLine(host['cpu'] ?? '');
   const cores = oneLine(host['cores'] ?? '');
   const parts = [oneLine(accelerator), cpu, cores && `${cores} ${cores === '1' ? 'core' : 'cores'}`];
@@ -18,6 +19,9 @@ export function hostClassOf({ accelerator, host }: Pick<RunRecord, 'accelerator'
 }
 
 const virtual = 'virtual';
+
+/** The kind of host of a run from `lab measure`. */
+export const realCluster = 'real cluster';
 
 /** Whether runs on this kind of host were in virtual time, where the same run always has the same figures. */
 export function isVirtual(hostClass: string): boolean {

@@ -6,11 +6,12 @@ import { Samples } from './clients/stall.ts';
 import { TimelineEvent } from './events/timeline.ts';
 import { TwinFacts } from './cluster/twin-facts.ts';
 import { highest } from './figures.ts';
+import { Measurement, noLimitTerm } from './measurement.ts';
 
 export { Advice, Samples };
 
 /** Version of the record's schema. lab migrates older records and rejects newer ones. */
-export const recordSchema = 13;
+export const recordSchema = 14;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
@@ -221,6 +222,10 @@ export function maxStallIn({ windows }: { windows: readonly Window[] }): number 
   return windows.find(({ budget }) => budget.terms[0]?.name === 'max-stall')?.budget.seconds;
 }
 
+/** Returns false for a window of a measurement without --max-stall. */
+export const hasLimit = ({ budget }: Pick<Window, 'budget'>): boolean =>
+  budget.terms[0]?.name !== noLimitTerm;
+
 /** The state in which the scenario left the cluster. */
 export const FinalState = z.strictObject({
   /** The nodes that hold the service; several in a split brain. */
@@ -317,12 +322,17 @@ export const RunRecord = z.strictObject({
   stack: z.string(),
   edition: z.enum(['period', 'current']),
   provider: z.string(),
-  /** E.g. `kvm`, `tcg` or `virtual`. Do not compare runs with different accelerators. */
+  /**
+   * E.g. `kvm`, `tcg`, `virtual`, or `real` for a real cluster. Do not compare runs with different
+   * accelerators.
+   */
   accelerator: z.string(),
   /** The cluster, and when it was provisioned; null if it did not come up. */
   lab: z.strictObject({ name: z.string(), createdAt: z.string() }).nullable(),
   /** Present if the stack is the twin of a user's cluster. */
   twin: TwinFacts.optional(),
+  /** Present if the run is a measurement of a real cluster. */
+  measurement: Measurement.optional(),
   cluster: ClusterFacts,
   /** The arguments of `lab scenario` that repeat the run; absent for older runs of built-in stacks. */
   rerun: z.strictObject({ scenario: z.string(), stack: z.string(), set: z.array(z.string()) }).optional(),
@@ -398,3 +408,16 @@ export type Losses = Partial<Pick<ClientResult, 'lost' | 'damaged'>>;
 /** Counts the acknowledged writes that are missing or damaged. */
 export const lossOf = ({ lost, damaged }: Losses): number => (lost ?? 0) + (damaged ?? 0);
 export const hasLoss = (clients: readonly Losses[]): boolean => clients.some(lossOf);
+
+/** Returns false for a client that only connects, so that it has no data to lose. */
+export const writesData = (
+  { workload }: Pick<ClientResult, 'workload'>,
+  { twin }: Pick<RunRecord, 'twin'>,
+): boolean => (twin === undefined ? workload !== 'connect' : twin.writes);
+
+/** Returns true if no client of a run writes data. */
+export function onlyConnects(record: Pick<RunRecord, 'twin' | 'clients'>): boolean {
+  const { twin, clients } = record;
+  if (twin !== undefined) return !twin.writes;
+  return clients.length > 0 && !clients.some((client) => writesData(client, record));
+}

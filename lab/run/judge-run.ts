@@ -10,7 +10,7 @@ import { serviceStays } from '../checks/service-stays.ts';
 import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 import { withPhases } from '../explain/phases.ts';
-import { lossOf, maxStallIn, type CheckResult, type RunRecord } from '../results/record.ts';
+import { lossOf, maxStallIn, onlyConnects, type CheckResult, type RunRecord } from '../results/record.ts';
 import { stallsOutside } from '../results/clients/stalls-outside-windows.ts';
 import { lacksReplicas } from '../results/cluster/twin-facts.ts';
 import type { Scenario } from '../scenario.ts';
@@ -62,7 +62,8 @@ export function judgeRun(
     ? []
     : judgeAlso([serviceReturns]).filter(({ verdict }) => verdict !== 'pass');
   const inapplicable = [
-    ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
+    ...(onlyConnects(record) ? [noAcknowledgedWriteLost] : []),
+    ...(record.measurement !== undefined && record.locks === null ? [locksKept] : []),
     ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
   ];
   const runResults = [...crash, ...own, ...notReturned, ...others, ...notAtRest, ...extraResults].filter(
@@ -119,4 +120,10 @@ function judgeServices(record: RunRecord, results: readonly CheckResult[]): Chec
       message: `${names.join(' and ')}: longest stall ${longest.toFixed(1)} s, ${loss}${seeAlso.join('')}`,
     };
   });
+}
+
+/** Returns the result of `events-kept`, if a run had more events than a record holds. */
+export function droppedEventResults({ dropped }: { dropped: number }): CheckResult[] {
+  const message = `${dropped} events were dropped, because there were too many`;
+  return dropped > 0 ? [{ name: 'events-kept', verdict: 'unknown', message }] : [];
 }

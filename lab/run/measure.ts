@@ -14,7 +14,7 @@ import { collectLogs } from './final-state.ts';
 import { hostFacts } from './host-facts.ts';
 import type { HealthyInspection } from './inspection/inspect-lab.ts';
 import { startJournal, type Journal } from './journal.ts';
-import { judgeRun } from './judge-run.ts';
+import { droppedEventResults, judgeRun } from './judge-run.ts';
 import { newSession } from './session.ts';
 import type { LabSpec } from './spec.ts';
 import { openStage, type OpenStage } from './stage.ts';
@@ -150,9 +150,7 @@ function abortBy(error: unknown, signal: AbortSignal): Abort {
 }
 
 function judgedRecordOf(facts: RunRecord, material: RunMaterial): Judged {
-  const { dropped } = material.journal;
-  const message = `${dropped} events were dropped, because there were too many`;
-  const extraResults = dropped > 0 ? [{ name: 'events-kept', verdict: 'unknown', message } as const] : [];
+  const extraResults = droppedEventResults(material.journal);
   try {
     return { record: judgeRun(withExpectations(facts, material), material.scenario.checks, extraResults) };
   } catch (error) {

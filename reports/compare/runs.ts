@@ -8,6 +8,7 @@ import { firstDifferenceOf, type FirstDifference } from './first-difference.ts';
 import { phaseChanges, type PhaseChange } from '../night/phases.ts';
 import { thousandths } from '../../lab/util/statistics.ts';
 import { shownVerdict } from '../run/verdict.ts';
+import { isRealBesideLab, isRealDifference, whyRealDiffers, windowsBeside } from './real-and-lab.ts';
 
 export interface ComparedRun {
   summary: RunSummary;
@@ -58,6 +59,8 @@ export interface RunComparison {
   settings: Difference[];
   /** Packages, e.g. `drbd-utils on nfs01`. */
   versions: Difference[];
+  /** If one run measured a real cluster and the other ran in a lab: what makes them differ. */
+  reasons?: string[];
   /**
    * Where the runs first differ; null if they are different experiments, or were not both in virtual time.
    */
@@ -67,6 +70,36 @@ export interface RunComparison {
 }
 
 export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
+  return isRealBesideLab(a.record, b.record) ? compareRealWithLab(a, b) : compareAlike(a, b);
+}
+
+/** The hosts always differ here, and that is the point. Only what both records know is compared. */
+function compareRealWithLab(a: ComparedRun, b: ComparedRun): RunComparison {
+  const alike = compareAlike(a, b);
+  const recordA = withStallsUntilRepair(a.record);
+  const recordB = withStallsUntilRepair(b.record);
+  const windows = windowsOf(windowsBeside(recordA, recordB), windowsBeside(recordB, recordA), true);
+  const settings = alike.settings.filter(isRealDifference);
+  const shared = windows.find(({ stall }) => stall.a !== null && stall.b !== null);
+  const names = settings.map(({ name }) => name);
+  return {
+    ...alike,
+    comparable: true,
+    warnings: brokenWarnings(a, b),
+    windows,
+    settings,
+    versions: [],
+    reasons: whyRealDiffers(recordA, recordB, shared, names),
+  };
+}
+
+function brokenWarnings(...runs: ComparedRun[]): string[] {
+  return runs.flatMap(({ summary: { id, broken } }) =>
+    broken === null ? [] : [`infrastructure failure in ${id}: ${broken}`],
+  );
+}
+
+function compareAlike(a: ComparedRun, b: ComparedRun): RunComparison {
   const comparable = a.summary.hostClass === b.summary.hostClass;
   const [testA, testB] = [a, b].map(({ summary }) => `${summary.scenario} on ${summary.stack}`);
   return {
@@ -77,13 +110,11 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
     warnings: [
       ...hostWarning(a.summary.hostClass, b.summary.hostClass),
       ...(testA === testB ? [] : [`the runs test different things: ${testA} and ${testB}`]),
-      ...[a, b].flatMap(({ summary: { id, broken } }) =>
-        broken === null ? [] : [`infrastructure failure in ${id}: ${broken}`],
-      ),
+      ...brokenWarnings(a, b),
     ],
     windows: windowsOf(
       withStallsUntilRepair(a.record).windows,
-      withStallsUntilRepair(b.record).windows,
+      windowsBeside(withStallsUntilRepair(b.record), a.record),
       comparable,
     ),
     errors: errorsOf(a.summary.errors, b.summary.errors),

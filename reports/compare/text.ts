@@ -15,6 +15,7 @@ import {
   type Layout,
   type Paint,
 } from '../shared/terminal-text.ts';
+import { realCluster } from '../../lab/results/host-class.ts';
 
 /** Renders two runs or two nights side by side for a terminal. */
 export function renderComparison(comparison: RunComparison | NightComparison, options: Layout): string {
@@ -25,7 +26,7 @@ export function renderComparison(comparison: RunComparison | NightComparison, op
 }
 
 function runBlocks(comparison: RunComparison, width: number, paint: Paint): string[][] {
-  const { a, b, windows, errors, settings, versions } = comparison;
+  const { a, b, windows, errors, settings, versions, reasons } = comparison;
   const errorRows = errors.map((each) => [each.error, String(each.a), String(each.b)]);
   return [
     [...runHead('A', a, width, paint), ...runHead('B', b, width, paint)],
@@ -34,7 +35,13 @@ function runBlocks(comparison: RunComparison, width: number, paint: Paint): stri
     ...windows.map((window) => windowLines(window, paint)),
     dataAndLockLines(comparison),
     errors.length === 0 ? [] : aligned([['errors', 'A', 'B'], ...errorRows]),
-    titled('Different settings', differenceLines(settings, width), paint),
+    reasons === undefined
+      ? titled('Different settings', differenceLines(settings, width), paint)
+      : titled(
+          'Why they differ',
+          reasons.flatMap((reason) => hanging('  ', reason, width)),
+          paint,
+        ),
     titled('Different versions', differenceLines(versions, width), paint),
   ];
 }
@@ -42,7 +49,8 @@ function runBlocks(comparison: RunComparison, width: number, paint: Paint): stri
 function runHead(side: string, run: RunSide, width: number, paint: Paint): string[] {
   const verdict = run.verdict.toUpperCase().padEnd(7);
   const lead = `${side}  ${verdict}  `;
-  const text = `${run.scenario} on ${run.stack} (${run.edition}), ${run.run}, ${run.hostClass}`;
+  const edition = run.hostClass === realCluster ? '' : ` (${run.edition})`;
+  const text = `${run.scenario} on ${run.stack}${edition}, ${run.run}, ${run.hostClass}`;
   const [first = '', ...rest] = hanging(lead, text, width);
   return [`${side}  ${paint(verdictStyle[run.verdict], verdict)}  ${first.slice(lead.length)}`, ...rest];
 }

@@ -69,6 +69,8 @@ const isFailback = ({ name, phases }: Window): boolean =>
 /** Returns what could be changed to shorten the waits of this run, most effective first. */
 export function changesOf(record: AdviceInput): Change[] {
   const { windows, twin } = record;
+  // What a change saves depends on the clients' retries, which lab does not see in a real cluster.
+  if (record.measurement !== undefined) return [];
   const changes = new Map<string, Change>();
   const add = (change: Change): void => {
     const key = change.option ?? `${change.phase} ${change.change}`;
@@ -107,7 +109,7 @@ export function changesOf(record: AdviceInput): Change[] {
     .sort((a, b) => (b.savesSeconds ?? 0) - (a.savesSeconds ?? 0) || b.savesLockSeconds - a.savesLockSeconds);
 }
 
-type AdviceInput = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 'twin'> & {
+type AdviceInput = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 'twin' | 'measurement'> & {
   clients: (Losses & { errors: object })[];
   tenures?: RunRecord['tenures'];
 };

@@ -30,6 +30,7 @@ import {
   verdictSentence,
 } from './verdict.ts';
 import { counted } from '../../lab/util/text/counted.ts';
+import { measurementCaveats } from './measurement.ts';
 
 /**
  * A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it
@@ -196,7 +197,8 @@ export function cautionsOf(record: RunRecord): string[] {
     'This host has no hardware virtualisation: start-up steps take longer than on real servers, timers do not.';
   return [
     ...(accelerator === 'tcg' ? [emulated] : []),
-    ...lateHeartbeats(record),
+    // In a real cluster, lab does not know when something was broken.
+    ...(record.measurement === undefined ? lateHeartbeats(record) : measurementCaveats(record)),
     ...faults
       .filter(({ provenAt }) => provenAt === null)
       .map(({ name, node }) => `Nothing shows that ${name} on ${node} took effect.`),

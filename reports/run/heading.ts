@@ -6,7 +6,10 @@ export const isFromSteps = ({ windows }: Pick<RunRecord, 'windows'>): boolean =>
   windows[0]?.name === faultsWindow;
 
 /** Names a run. A scenario in YAML is only named after its file, so its title says more. */
-export function headingOf(record: Pick<RunRecord, 'windows' | 'scenario' | 'stack' | 'title'>): string {
-  const { scenario, stack, title } = record;
+export function headingOf(
+  record: Pick<RunRecord, 'windows' | 'scenario' | 'stack' | 'title' | 'measurement'>,
+): string {
+  const { scenario, stack, title, measurement } = record;
+  if (measurement !== undefined) return measurement.name === null ? title : `${measurement.name}: ${title}`;
   return isFromSteps(record) ? `${title} (${stack})` : `${scenario} on ${stack}`;
 }

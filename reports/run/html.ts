@@ -18,12 +18,13 @@ import { renderPage, nonBreaking, verdictBadge, wallTime } from '../shared/page.
 import { headingOf, isFromSteps } from './heading.ts';
 import { cautionsOf } from './explain.ts';
 import { shortSeconds } from '../shared/figures.ts';
+import { measurementSection } from './html/measurement.ts';
 
 /** Renders a run as a self-contained page. Everything but the filters works without JavaScript. */
 export function renderHtml(record: RunRecord): string {
   const body = h`${header(record)}
 <main>
-${storySection(record)}${latencySection(record)}
+${measurementSection(record)}${storySection(record)}${latencySection(record)}
 ${changeSection(record)}
 ${stallSections(record)}
 ${facts.standInSection(record)}${facts.clientSection(withStallsUntilRepair(record))}
@@ -46,12 +47,17 @@ function header(record: RunRecord): Html {
   const detail = brokenDetail(record);
   const [first = '', ...rest] = verdictSentences(record);
   const more = [...rest, record.broken === null ? lockWaitSentence(record) : ''].join(' ').trim();
-  const cautions = record.clients.length === 0 ? [] : cautionsOf(record);
+  const cautions = record.clients.length === 0 && !record.measurement ? [] : cautionsOf(record);
   const notPassed = checksNotPassed(record);
-  const name = isFromSteps(record)
-    ? h`<b>${headingOf(record)}</b>`
-    : h`<b>${record.scenario}</b> on <b>${record.stack}</b>`;
+  const name =
+    isFromSteps(record) || record.measurement !== undefined
+      ? h`<b>${headingOf(record)}</b>`
+      : h`<b>${record.scenario}</b> on <b>${record.stack}</b>`;
   const accelerator = record.accelerator === 'virtual' ? 'in virtual time' : `with ${record.accelerator}`;
+  const setup =
+    record.measurement === undefined
+      ? `${record.title} · ${record.edition} edition · ${record.provider} ${accelerator}`
+      : 'a real cluster';
   return h`<header class="top ${verdict}">
 <p class="what">${verdictBadge(verdict)} ${name}</p>
 <h1>${nonBreaking(first, record.faults[0]?.name)}</h1>
@@ -64,7 +70,7 @@ ${
       h`<li>${verdictBadge(check.verdict)} <span><b>${check.name}</b> ${!check.isInSummary && check.message}</span></li>`,
   )}</ul>`
 }
-<p class="meta">${record.title} · ${record.edition} edition · ${record.provider} ${accelerator} · <time
+<p class="meta">${setup} · <time
 datetime="${record.startedAt}">${wallTime(record.startedAt)}</time> · ran ${shortSeconds(record.durationMs / 1000)}</p>
 ${cautions.length > 0 && h`<ul class="cautions">${cautions.map((caution) => h`<li>${nonBreaking(caution)}</li>`)}</ul>`}
 </header>`;

@@ -11,6 +11,7 @@ import type { StallPart } from '../../lab/explain/divide-stall.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { listed, moment, shortSeconds } from '../shared/figures.ts';
+import { seesOnlyClients } from './measurement.ts';
 
 /**
  * The checks that limit a stall. `stall-when-owed` does not count the time in which no server could have
@@ -72,7 +73,8 @@ export function stallSentences(record: RunRecord): string[] {
     (toList.length > 3
       ? `, and ${counted(toList.length - 3, 'more time')} (the longest: ${length(highest(toList.slice(3), ({ seconds }) => seconds) ?? main)})`
       : '');
-  if (outages.every((each) => each.isClean && !hasSteppedIn(each)) && !failedStallCheck(record))
+  const needsNoCause = (each: Outage): boolean => (seesOnlyClients(record) ? !each.open : each.isClean);
+  if (outages.every((each) => needsNoCause(each) && !hasSteppedIn(each)) && !failedStallCheck(record))
     return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
   const others = outages.filter((each) => each !== main);
   const services = [...new Set(others.flatMap(({ service }) => service ?? []))];
@@ -94,6 +96,7 @@ export function stallSentences(record: RunRecord): string[] {
  */
 function whenClause(outage: Outage, previous: Outage | undefined, record: RunRecord): string {
   const { windows, trigger, startMs, isClean, causes } = outage;
+  if (record.measurement !== undefined) return whenMeasured(outage, record);
   const [window] = windows;
   const [subject = '', ...rest] = window?.title.split(' ') ?? [];
   const machines = ['both', ...Object.keys(record.versions), ...record.faults.map(({ node }) => node)];
@@ -114,13 +117,18 @@ function whenClause(outage: Outage, previous: Outage | undefined, record: RunRec
  * Returns a clause with the causes of an outage or, if none is known, with its longest phase; may be empty.
  */
 function becauseClause(outage: Outage, record: RunRecord): string {
+  if (seesOnlyClients(record)) return becauseOf(outage.causes);
   // With other causes beside it, or in a clean outage, the failback is what `whenClause` names.
   const isFailbackTold = outage.trigger === undefined && (outage.isClean || outage.causes.length > 1);
   const causes = outage.causes.filter(({ id }) => id !== 'failback' || !isFailbackTold);
   const seconds = secondsUntilRepair(record, outage) ?? outage.seconds;
   const unknown = unknownClause({ ...outage, causes, seconds });
   if (causes.length > 0)
-    return becauseOf(causes) + unknown + (seconds < outage.seconds ? '' : retriesClause(outage));
+    return (
+      becauseOf(causes) +
+      unknown +
+      (seconds < outage.seconds || record.measurement ? '' : retriesClause(outage))
+    );
   if (unknown !== '') return unknown;
   // The service may have been waiting for what the scenario did meanwhile, so no step can be blamed.
   return outage.isInterrupted || seconds < outage.seconds
@@ -176,6 +184,7 @@ export function limitSentence(record: RunRecord): string {
 const hasCheck = ({ checks }: RunRecord, name: string): boolean => checks.some((each) => each.name === name);
 
 function limitWithoutBudget(record: RunRecord, maxStall: number | undefined): string {
+  if (record.measurement !== undefined) return 'No limit was set for a stall; --max-stall sets one.';
   const canHaveLimit = hasCheck(record, 'stall-when-owed');
   if (canHaveLimit && maxStall !== undefined)
     return `The limit for a stall is ${shortSeconds(maxStall)} (--max-stall), not counting time when no server could safely run the service.`;
@@ -196,4 +205,17 @@ export function stallIn({ stalls, without: excludedClient }: Window, client: str
   const stall = stalls.find((each) => each.client === client);
   if (stall === undefined && client === excludedClient) return 'not measured';
   return stall === undefined ? 'no writes' : `${stall.open ? '> ' : ''}${shortSeconds(stall.seconds)}`;
+}
+
+const maxCommandLength = 80;
+
+/**
+ * lab does not know what the operator's command does, so it only says that the first outage came after it.
+ */
+function whenMeasured(outage: Outage, record: RunRecord): string {
+  const { command = null } = record.measurement ?? {};
+  const first = outagesOf(record).find(({ startMs }) => startMs > (command?.startedMs ?? Infinity) - 1000);
+  if (command === null || outage !== first) return ` starting ${moment(outage.startMs)} into the run`;
+  const { text } = command;
+  return ` after “${text.length > maxCommandLength ? `${text.slice(0, maxCommandLength)}…` : text}”`;
 }

@@ -12,6 +12,7 @@ import { printable } from '../../lab/util/text/printable.ts';
 import { moment } from '../shared/figures.ts';
 import { hanging, type Screen } from '../shared/terminal-text.ts';
 import { failedStallCheck, lengthOf, mainOutage } from './stall-sentences.ts';
+import { seesOnlyClients } from './measurement.ts';
 
 /** The story of an outage: its timeline of events, as reports show it. */
 export interface Story {
@@ -43,6 +44,7 @@ export interface StoryRow {
 
 /** Returns the stories of the outages that phases alone do not explain, in order of time. */
 export function storiesOf(record: RunRecord): Story[] {
+  if (seesOnlyClients(record)) return [];
   const outages = outagesOf(record);
   const storyLines = happeningsOf(runOf(record));
   const hasLostWrites = storyLines.length > 0 && hasLoss(record.clients);

@@ -1,6 +1,6 @@
 import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { phaseColour } from '../../lab/results/phases.ts';
-import { hasLoss, worstOf, type RunRecord } from '../../lab/results/record.ts';
+import { hasLoss, onlyConnects, worstOf, writesData, type RunRecord } from '../../lab/results/record.ts';
 import type { Script } from '../../lab/results/cluster/twin-facts.ts';
 import { count } from '../../lab/util/text/counted.ts';
 import { printable } from '../../lab/util/text/printable.ts';
@@ -36,6 +36,7 @@ import {
   shownVerdict,
   verdictSentences,
 } from './verdict.ts';
+import { measurementCaveats, seesOnlyClients } from './measurement.ts';
 
 /**
  * The target height of the report. With the four lines after it, that fills a screen of 30 lines. A long
@@ -83,7 +84,11 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
   const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
   while (story === undefined && record.verdict !== 'pass' && isCrowded())
     middle.splice(failedStallCheck(record) ? 0 : -1, 1);
-  return paragraphs([head, ...middle, differences, surprises, advice]);
+  if (record.measurement === undefined) return paragraphs([head, ...middle, differences, surprises, advice]);
+  // A measurement cannot simply be repeated, so its table is always shown, however long the report gets.
+  const details = story === undefined ? stallLines(record, screen) : renderStory(story, screenLines, screen);
+  const caveats = measurementCaveats(record).flatMap((sentence) => wrap(sentence, width));
+  return paragraphs([fullHead, clientLines(record, screen), details, differences, advice, caveats]);
 }
 
 /**
@@ -140,10 +145,11 @@ function headLines(record: RunRecord, { width, paint }: Screen, withMessages: bo
   ];
 }
 
-function clientLines({ clients, windows, twin }: RunRecord, { paint }: Screen): string[] {
+function clientLines(record: RunRecord, { paint }: Screen): string[] {
+  const { clients, windows } = record;
   if (clients.length === 0) return [];
   const countOrUnknown = (writes: number | null): string => (writes === null ? 'unknown' : count(writes));
-  const losses: ('lost' | 'damaged')[] = twin?.writes === false ? [] : ['lost'];
+  const losses: ('lost' | 'damaged')[] = onlyConnects(record) ? [] : ['lost'];
   if (clients.some(({ damaged }) => (damaged ?? 0) > 0)) losses.push('damaged');
   const titles = ['client', ...windows.map(({ name }) => name), 'writes', 'errors', ...losses];
   const rows = clients.map((client) => [
@@ -151,7 +157,7 @@ function clientLines({ clients, windows, twin }: RunRecord, { paint }: Screen): 
     ...windows.map((window) => stallIn(window, client.name)),
     count(client.operations),
     count(sum(Object.values(client.errors))),
-    ...losses.map((kind) => countOrUnknown(client[kind])),
+    ...losses.map((kind) => (writesData(client, record) ? countOrUnknown(client[kind]) : '-')),
   ]);
   const [head = '', ...lines] = aligned([titles, ...rows]);
   return [paint('dim', head), ...lines];
@@ -211,7 +217,7 @@ function changeLines(
  */
 function stallLines(record: RunRecord, { width, paint }: Screen): string[] {
   const window = worstOf(record.windows);
-  if (window === undefined || (window.stallSeconds ?? 0) < 1) return [];
+  if (window === undefined || (window.stallSeconds ?? 0) < 1 || seesOnlyClients(record)) return [];
   const parts = phaseParts(window);
   if (parts.length < 2 && parts[0]?.name !== 'unexplained') return [];
   const tenths = (ms: number): number => Math.round(ms / 100);

@@ -3,7 +3,9 @@ import { unreadReplicas, whyUnchecked } from '../../lab/results/clients/missing-
 import { hasUntestedLocks, longestLockWait } from '../../lab/results/clients/lock-wait.ts';
 import {
   hasLoss,
+  onlyConnects,
   worstOf,
+  writesData,
   type CheckResult,
   type ClientResult,
   type RunRecord,
@@ -31,6 +33,7 @@ import {
   stallChecks,
   stallSentences,
 } from './stall-sentences.ts';
+import { takeoverSentence } from './measurement.ts';
 
 type Judged = Pick<RunRecord, 'verdict' | 'broken'>;
 
@@ -71,6 +74,7 @@ export function verdictSentences(record: RunRecord): string[] {
     ...leading.map(({ message }) => sentence(message)),
     isFailed ? '' : unchecked,
     ...resultSentences(record),
+    takeoverSentence(record),
     neverWroteSentence(record.clients),
     hasFailedWrites ? '' : failedWritesSentence(record.clients),
     unchecked === '' ? noLossSentence(record) : '',
@@ -130,7 +134,10 @@ const isApplicationCheck = ({ name }: CheckResult): boolean =>
 function leadingCheck(record: RunRecord): CheckResult | undefined {
   if (record.broken !== null || failedStallCheck(record) || harmSentences(record).length > 0)
     return undefined;
-  const failed = record.checks.filter((each) => each.verdict === 'fail' && !isApplicationCheck(each));
+  // The sentence about the stall already says what `clients-resume` has found.
+  const failed = record.checks.filter(
+    (each) => each.verdict === 'fail' && !isApplicationCheck(each) && each.name !== 'clients-resume',
+  );
   return failed.find(({ name }) => name === 'no-failed-operation') ?? failed[0];
 }
 
@@ -146,6 +153,8 @@ export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary
     ['no-acknowledged-write-lost', record.clients.some(({ acknowledged }) => acknowledged > 0)],
     ['never-two-active', twoActiveSeconds(record) > 0],
     ['locks-kept', record.locks?.outcome === 'lost'],
+    ['failover-seen', true],
+    ['clients-resume', true],
     [leadingCheck(record)?.name, true],
   ]);
   const isInSummary = (check: CheckResult): boolean =>
@@ -233,8 +242,8 @@ function failedWritesSentence(clients: readonly ClientResult[]): string {
 
 /** Says why lost writes may have gone undetected; empty if all acknowledged writes were read back. */
 function uncheckedSentence(record: RunRecord): string {
-  if (record.twin?.writes === false) return 'These clients only send requests; no data was checked.';
-  const clients = record.clients.filter(({ acknowledged }) => acknowledged > 0);
+  if (onlyConnects(record)) return 'These clients only send requests; no data was checked.';
+  const clients = record.clients.filter((client) => client.acknowledged > 0 && writesData(client, record));
   if (clients.length === 0) return '';
   const unread = clients.filter(({ lost, damaged }) => lost === null || damaged === null);
   if (unread.length > 0)
@@ -244,9 +253,14 @@ function uncheckedSentence(record: RunRecord): string {
   return why === undefined ? '' : `The data was not fully checked: ${why.split(': ')[0] ?? ''}.`;
 }
 
-function noLossSentence({ clients, unseenLoss, applications }: RunRecord): string {
+function noLossSentence({ clients, unseenLoss, applications, measurement, locks }: RunRecord): string {
   if (hasLoss(clients) || clients.every(({ acknowledged }) => acknowledged === 0)) return '';
+  // A client that lab has lost may have lost writes, too.
+  if (measurement?.targets.some(({ whyLost }) => whyLost !== undefined) === true)
+    return `${listed(clients.map(({ name }) => name))} lost no data.`;
   if (applications !== undefined) return 'The built-in writers lost no data.';
+  if (measurement !== undefined && locks?.outcome === 'kept')
+    return 'No data was lost, and the file lock was kept.';
   return unseenLoss === undefined
     ? 'No data was lost.'
     : `No loss was found, but the NFS writer of this older run may have missed small losses (up to ${unseenLoss} writes per client).`;

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { findProgram } from '../../lab/machines/host/programs.ts';
 import { clientProgram, clientPrograms } from '../../lab/run/writers/client-program.ts';
+import { agentFiles, agentProgram } from '../../lab/real-cluster/clients/keeper.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const writers = join(root, 'lab', 'run', 'writers');
@@ -34,8 +35,10 @@ function findings(input: string, command: string, ...options: string[]): string 
 
 const perlFindings = (text: string): string =>
   findings(text, 'perl', '-c').replace(/^status 0: - syntax OK\n$/, '');
-const shellFindings = (text: string): string =>
-  hasShellcheck ? findings(text, 'shellcheck', '--shell=sh', '-') : findings(text, 'sh', '-n');
+function shellFindings(text: string): string {
+  const shell = text.startsWith('# shellcheck shell=bash\n') ? 'bash' : 'sh';
+  return hasShellcheck ? findings(text, 'shellcheck', `--shell=${shell}`, '-') : findings(text, shell, '-n');
+}
 
 describe('the programs of the guests', () => {
   before(() => {
@@ -43,7 +46,9 @@ describe('the programs of the guests', () => {
       process.stderr.write('note: shellcheck is not installed, so shell programs are only parsed (sh -n)\n');
   });
 
-  const alone = filesEndingIn('.pl').filter((file) => !file.startsWith(writers));
+  const alone = filesEndingIn('.pl').filter(
+    (file) => !file.startsWith(writers) && !agentFiles.includes(basename(file)),
+  );
   for (const file of alone)
     it(`are valid Perl: ${relative(root, file)}`, () => {
       expect(perlFindings(readFileSync(file, 'utf8'))).to.equal('');
@@ -53,6 +58,10 @@ describe('the programs of the guests', () => {
     it(`are valid Perl: ${name}`, () => {
       expect(perlFindings(clientProgram(name))).to.equal('');
     });
+
+  it('are valid Perl: the agent on a client of a real cluster', () => {
+    expect(perlFindings(agentProgram([]))).to.equal('');
+  });
 
   it('use every Perl file of lab/run/writers', () => {
     const used = new Set(Object.values(clientPrograms).flat());

@@ -11,6 +11,7 @@ export interface CheckDescription {
 
 const everyRun = 'every run';
 const everyRunIfProblem = 'every run; reports show it only if it finds a problem';
+const measurements = '[`lab measure`](real-cluster.md)';
 const yamlSteps = 'hunts, and scenarios in YAML';
 
 /**
@@ -166,7 +167,23 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     question: 'Can the figures be trusted?',
     unknownIf:
       'the host was [too busy](measurement-reference.md#starvation) or its load is not known, a clock is uncertain ' +
-      'by over 50 ms, or before the fault a writer was late or wrote fewer than 10 times',
+      'by over 50 ms (250 ms in a real cluster), or before the fault a writer was late or wrote fewer than 10 times',
+  },
+  'failover-seen': {
+    question: 'Did anything happen while a real cluster was measured?',
+    unknownIf: 'no client was interrupted, and no takeover was seen',
+    judges: measurements,
+  },
+  'clients-resume': {
+    question: 'Did the clients of a real cluster work again at the end?',
+    failsIf: 'a client is still blocked when the measurement ends',
+    unknownIf: 'no client was measured',
+    judges: `${measurements} without \`--max-stall\``,
+  },
+  'clients-followed': {
+    question: 'Does lab know what every client of a real cluster saw?',
+    unknownIf: 'lab lost a client for good, or a client itself stood still for over a second of a stall',
+    judges: measurements,
   },
   'ran-to-end': {
     question: 'Did the scenario run to its end?',

@@ -93,6 +93,11 @@ async function replayOf(
   record: RunRecord,
   file: string | undefined,
 ): Promise<Replay> {
+  if (record.measurement !== undefined)
+    throw new UsageError(
+      `${record.id} measured a real cluster, so it cannot be replayed`,
+      "measure again with 'lab measure'",
+    );
   if (record.accelerator !== 'virtual')
     throw new UsageError(
       `${record.id} was not recorded in virtual time, so it cannot be repeated exactly`,

@@ -17,6 +17,7 @@ import { judgedAgain, noteUnreadable } from './records.ts';
 import { stackFrom } from '../load/own-stack.ts';
 import { ensureSuited } from '../load/own-scenario.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
+import { realCluster } from '../../results/host-class.ts';
 
 /** A cluster and the list of runs to execute on it. */
 export interface Batch extends RequestedLab {
@@ -74,6 +75,8 @@ export async function failedBatches(
   const wanted = newestSeries(runs).filter(
     ([run]) =>
       run !== undefined &&
+      // Only its operator can repeat a measurement of a real cluster.
+      run.hostClass !== realCluster &&
       (chosen?.stack.name ?? run.stack) === run.stack &&
       (!onlyThese || scenarios.some(({ name }) => name === run.scenario)),
   );

@@ -14,6 +14,7 @@ import { printNote } from '../output.ts';
 import { judgeRun } from '../../run/judge-run.ts';
 import { scenarios } from '../registry.ts';
 import type { FinishedRun } from '../../run/run-once.ts';
+import { measurementChecks } from '../../checks/parts/measurement-checks.ts';
 
 /** Names of the runs in a results folder: the unreadable ones, then the others from oldest to newest. */
 export async function runsIn(results: string): Promise<string[]> {
@@ -120,7 +121,10 @@ export function isNonRunEntry(path: string): boolean {
  * keep their results.
  */
 export function judgedAgain(record: RunRecord): RunRecord {
-  const checks = scenarios.find(({ name }) => name === record.scenario)?.checks;
+  const checks =
+    record.measurement === undefined
+      ? scenarios.find(({ name }) => name === record.scenario)?.checks
+      : measurementChecks(record);
   // `events-kept` says that the run exceeded the event limit. It cannot be recomputed from the record, so
   // copy it.
   const storedResults = checks && record.checks.filter(({ name }) => name === 'events-kept');

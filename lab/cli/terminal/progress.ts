@@ -15,20 +15,44 @@ export interface DrawnProgress extends Progress {
   end(): void;
 }
 
-export function progressOf(context: CliContext, options: GlobalOptions): DrawnProgress {
-  if (options.quiet === true) return { ...silent, aside: (work) => work(), end: () => undefined };
+/** The progress display of a command that runs one thing at a time. */
+export interface CommandProgress extends DrawnProgress {
+  /** Prints a line that the user must not overlook. */
+  announce(text: string): void;
+  /** Sets the lines that a terminal shows above the running steps. */
+  showAbove(lines: readonly string[]): void;
+}
+
+interface ProgressOptions extends GlobalOptions {
+  /** True if the steps of an earlier command say nothing about how long these will take. */
+  isUnpredictable?: boolean;
+}
+
+const noDurations: Durations = {
+  expectedMs: () => undefined,
+  remember: () => undefined,
+  save: () => undefined,
+};
+
+export function progressOf(context: CliContext, options: ProgressOptions): CommandProgress {
+  const nothing = (): void => undefined;
+  if (options.quiet === true)
+    return { ...silent, aside: (work) => work(), announce: nothing, showAbove: nothing, end: nothing };
   return drawProgress({
     stream: context.stderr,
     style: styleOf(context, options),
-    durations: durationsIn(join(cacheFolder(context.env), 'durations.json')),
+    durations:
+      options.isUnpredictable === true
+        ? noDurations
+        : durationsIn(join(cacheFolder(context.env), 'durations.json')),
   });
 }
 
 /** Draws progress while the work runs, and ends it before a result or an error is printed. */
 export async function withProgress<T>(
   context: CliContext,
-  options: GlobalOptions,
-  work: (progress: DrawnProgress) => Promise<T>,
+  options: ProgressOptions,
+  work: (progress: CommandProgress) => Promise<T>,
 ): Promise<T> {
   const progress = progressOf(context, options);
   try {
@@ -47,10 +71,11 @@ export function styleOf({ stderr, env }: CliContext, options: GlobalOptions): Sc
  * fails or is a section: a top-level step, or one with substeps. The `plain` style prints a timestamped line
  * when any step begins or ends.
  */
-export function drawProgress(options: ScreenOptions & { durations: Durations }): DrawnProgress {
+export function drawProgress(options: ScreenOptions & { durations: Durations }): CommandProgress {
   const { style, durations } = options;
   const isPlain = style === 'plain';
-  const screen = openScreen(options);
+  let above: readonly string[] = [];
+  const screen = openScreen(options, () => above);
   const { line, paint, nowMs } = screen;
 
   const timesBegun = new Map<string, number>();
@@ -107,6 +132,10 @@ export function drawProgress(options: ScreenOptions & { durations: Durations }):
   return {
     ...progressAt([], () => undefined),
     aside: screen.aside,
+    announce: (text) => {
+      line(paint('bold', printable(text)));
+    },
+    showAbove: (lines) => (above = lines),
     end: () => {
       screen.end();
       durations.save();

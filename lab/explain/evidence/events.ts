@@ -70,7 +70,8 @@ export const managerActivity: Pattern = ({ source, kind }) =>
   source === 'cluster' && kind !== 'log' && !kind.startsWith('link-');
 
 /** Matches a real promotion. DRBD also reports the role that it has when lab begins to watch it. */
-export const promotion: Pattern = ({ kind, drbd }) => kind === 'promoted' && drbd?.['change'] !== 'exists';
+export const promotion: Pattern = ({ kind, drbd, shows }) =>
+  kind === 'promoted' && drbd?.['change'] !== 'exists' && shows !== 'as-found';
 
 /**
  * Returns when an action of the scenario began. An `order` marks the end of a command, and a `step` with the

@@ -5,7 +5,10 @@ import { historyOf, type StateChange } from '../../results/state/history.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 
 /** The facts of a run that an explanation may use. */
-export interface Run extends Pick<RunRecord, 'settings' | 'twin' | 'clients' | 'cluster' | 'inspections'> {
+export interface Run extends Pick<
+  RunRecord,
+  'settings' | 'twin' | 'clients' | 'cluster' | 'inspections' | 'measurement'
+> {
   /** The events and the additional log lines, in order of time. */
   events: readonly TimelineEvent[];
   history: readonly StateChange[];
@@ -31,7 +34,7 @@ function foreignSubjects(service: ServiceFacts | undefined, others: readonly Ser
 }
 
 function buildRun(record: RunRecord, foreign: readonly string[]): Run {
-  const { settings, twin, clients, cluster, inspections } = record;
+  const { settings, twin, clients, cluster, inspections, measurement } = record;
   const isOwn = ({ subject = '' }: TimelineEvent): boolean => !foreign.includes(subject);
   // This version of lab may know more log lines than the one that recorded the run.
   const lines = [...record.events, ...(record.logs ?? [])]
@@ -39,5 +42,5 @@ function buildRun(record: RunRecord, foreign: readonly string[]): Run {
     .map((event) => (event.kind === 'log' && event.shows === undefined ? withDetails(event) : event));
   const events = withMachineNames(lines).sort((a, b) => a.atMs - b.atMs);
   const history = historyOf({ events: record.events.filter(isOwn) });
-  return { settings, twin, clients, cluster, inspections, events, history };
+  return { settings, twin, clients, cluster, inspections, measurement, events, history };
 }

@@ -61,7 +61,10 @@ function attemptsIn(stall: Stall): Attempt[] {
         nextDownMs(stall, node, stall.startMs - longWaitMs),
       );
   const signs = between(stall, stall.startMs, stall.endMs + clockErrorMs, ...takeoverSigns).filter(
-    (sign) => (servers.length === 0 || servers.includes(sign.node ?? '')) && !keptData(sign),
+    (sign) =>
+      (servers.length === 0 || servers.includes(sign.node ?? '')) &&
+      !keptData(sign) &&
+      sign.shows !== 'as-found',
   );
   const attempts: Attempt[] = [];
   for (const sign of [...unansweredDeath(stall, signs), ...signs]) {

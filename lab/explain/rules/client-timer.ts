@@ -21,7 +21,7 @@ const sameCauseMs = 100;
  */
 const pauseAfterRefusalMs = 3000;
 /** The default of the mount option, in tenths of a second (nfs(5)). */
-const defaultTimeo = 600;
+export const defaultTimeo = 600;
 /** A wait that is shorter than this is no sign of a timeout. */
 const shortestTimeoutMs = 500;
 

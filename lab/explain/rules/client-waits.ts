@@ -16,9 +16,10 @@ import { progress } from '../evidence/progress.ts';
 import { clockErrorMs, during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, type Span } from '../evidence/states.ts';
 import { describedTakeovers, endsStep, takeoversIn } from '../evidence/takeovers.ts';
-import { timerThatEnded } from './client-timer.ts';
+import { defaultTimeo, timerThatEnded } from './client-timer.ts';
 import { staleArp } from './stale-arp.ts';
 import { followTakeover } from './takeover-steps.ts';
+import { timeoOf } from '../../results/advice/tuning.ts';
 
 /**
  * After the grace period, an NFSv4 client asks again within this time (NFS4_POLL_RETRY_MAX in
@@ -33,7 +34,7 @@ export function clientWaits(stall: Stall): Claim[] {
   const accepted = during(stall, { kind: 'connection-accepted', subject: stall.client }).at(-1);
   const connectedMs = later.length > 0 && accepted !== undefined ? accepted.atMs : stall.endMs;
   const back = serviceBack(stall, connectedMs);
-  if (back === undefined) return [];
+  if (back === undefined || isBeyondRetries(back, connectedMs, stall)) return [];
   const hasMetGrace = during(stall, { kind: 'grace-ended' }).some(({ atMs }) => atMs > back.atMs);
   // If nobody saw the client connect, its retry cannot be told from its wait for the grace period.
   if (later.length > 0 && accepted === undefined && hasMetGrace) {
@@ -45,6 +46,20 @@ export function clientWaits(stall: Stall): Claim[] {
   const waited = { fromMs: back.atMs, toMs: Math.max(back.atMs, connectedMs) };
   const first = retryClaims(reconnect, waited, back, stall);
   return connectedMs < stall.endMs ? [...first, ...graceClaims(later, waited.toMs, stall)] : first;
+}
+
+/**
+ * In a real cluster, lab sees no packets that would show the client's retries. So it only books a wait that
+ * follows a takeover, and that a client's timers can account for: TCP doubles the time between its retries,
+ * and NFS waits for `timeo`.
+ */
+function isBeyondRetries({ atMs, unobserved }: ServiceBack, connectedMs: number, stall: Stall): boolean {
+  if (stall.measurement === undefined) return false;
+  const waitMs = connectedMs - atMs;
+  if (unobserved === undefined) return waitMs > longWaitMs;
+  const timeoMs =
+    stall.service?.protocol === 'nfs-append' ? 100 * (timeoOf(stall.settings) ?? defaultTimeo) : 0;
+  return connectedMs - stall.startMs > Math.max(2 * (atMs - stall.startMs), timeoMs) + longWaitMs;
 }
 
 /** The clients' steps are the same in every takeover, except for the server that ends them. */

@@ -45,7 +45,8 @@ const faultLifted: Describer = ({ node, subject, shows, atMs, text }, run) => {
   };
 };
 
-const operatorCommand: Describer = ({ node, title = '', command = '' }) => {
+const operatorCommand: Describer = ({ node, title = '', command = '' }, { measurement }) => {
+  if (measurement !== undefined) return { text: `lab runs “${command}”`, category: 'trigger' };
   const text = `# ${withoutSecrets(command).replace(/\s+/g, ' ')}`;
   return {
     text: title,
@@ -136,6 +137,9 @@ export const serverDescribers: Describers = {
   'fault-lifted': faultLifted,
   order: operatorCommand,
   'powered-on': ({ text, subject }) => ({ text, category: 'step', prepares: subject }),
+  'contact-lost': ({ text }) => ({ text, category: 'step' }),
+  'server-rebooted': ({ text, node }) => ({ text, category: 'step', prepares: node }),
+  'contact-regained': ({ text }) => ({ text, category: 'detail' }),
   'peer-dead': peerDead,
   fenced,
   'fence-failed': ({ subject, timedOut }) => ({

@@ -66,7 +66,7 @@ const logPatterns = {
 } as const;
 
 /** The values of `shows` for events that `lab` itself creates. */
-type OwnLabel = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow';
+type OwnLabel = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow' | 'as-found';
 /** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
 export type EventLabel = keyof typeof logPatterns | OwnLabel;
 

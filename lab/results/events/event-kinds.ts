@@ -21,6 +21,10 @@ export type EventKind =
   | 'replica-not-read' // the writes could not be read back from a replica or a client
   | 'replicas-not-compared'
   | 'monitor-ended' // lab's monitoring of a node broke off
+  // a server of a real cluster, as lab's connection shows it
+  | 'contact-lost' // the event has the time of its last answer; it may be down, or only cut off from lab
+  | 'contact-regained'
+  | 'server-rebooted' // the event has the time of the boot
   // faults
   | 'fault-delayed' // lab waited for a random time before the first fault
   | 'fault-injected'

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { noClusterFacts } from '../cluster/cluster-facts.ts';
 
-const OlderRecord = z.looseObject({ schema: z.int().min(1).max(12) });
+const OlderRecord = z.looseObject({ schema: z.int().min(1).max(13) });
 
 /**
  * Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of
@@ -53,6 +53,7 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
  * 12: `applications` and `twin.noDisk`.
  * 13: `inspections`, `cause` of phases, and the fields that older-facts.ts guesses: `cluster`, `rerun` and
  * `twin.definitions`.
+ * 14: `measurement`.
  */
 export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;

@@ -4,7 +4,8 @@ export interface ClusterState {
 }
 
 export interface ServerState {
-  power: 'up' | 'down' | 'booting' | 'frozen';
+  /** `unreachable`: a server of a real cluster does not answer lab, so nothing is known about it. */
+  power: 'up' | 'down' | 'booting' | 'frozen' | 'unreachable';
   /** The names of the faults that are injected on it. */
   faults: string[];
   /** The name of the fault that took the server down. */

@@ -1,6 +1,12 @@
 import type { RunRecord } from '../record.ts';
 import type { TimelineEvent } from '../events/timeline.ts';
-import { initialState, isBehind, runningServers, type ClusterState } from './cluster-state.ts';
+import {
+  initialState,
+  isBehind,
+  runningServers,
+  type ClusterState,
+  type ServerState,
+} from './cluster-state.ts';
 import { nextState } from './next-state.ts';
 
 /** An event that changed the state of the cluster, with the states before and after the event. */
@@ -49,7 +55,10 @@ const monitorsStartMs = 2000;
 
 /** Returns the periods in which a server ran without its monitors, so that its state is unknown. */
 export function blindPeriods(periods: readonly Period[]): Period[] {
-  const isBlind = ({ state }: Period): boolean => runningServers(state, ({ watched }) => !watched).length > 0;
+  // A server that lab cannot reach may still serve, unless the cluster has given it up.
+  const isUnseen = ({ power, watched, declaredDead }: ServerState): boolean =>
+    power === 'unreachable' ? !declaredDead : power === 'up' && !watched;
+  const isBlind = ({ state }: Period): boolean => Object.values(state.servers).some(isUnseen);
   return periods.filter((period, n) => {
     const fromMs = periods.slice(0, n).findLast((each) => !isBlind(each))?.toMs ?? periods[0]?.fromMs ?? 0;
     const toMs = periods.slice(n).find((each) => !isBlind(each))?.fromMs ?? periods.at(-1)?.toMs ?? 0;

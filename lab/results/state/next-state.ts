@@ -54,7 +54,7 @@ function markWatched(server: ServerState): void {
   server.watched = true;
 }
 
-function losePower(server: ServerState, power: 'down' | 'booting'): void {
+function losePower(server: ServerState, power: 'down' | 'booting' | 'unreachable'): void {
   Object.assign(server, afterPowerLoss(), { power });
   for (const replica of Object.values(server.replicas))
     Object.assign(replica, { primary: false, connection: 'Off', volumes: {} });
@@ -118,6 +118,15 @@ const changesToNode: Partial<Record<string, Change>> = {
   'reset-itself': (server) => {
     losePower(server, 'booting');
   },
+  'contact-lost': (server) => {
+    const { joining, started } = server;
+    losePower(server, 'unreachable');
+    Object.assign(server, { joining, started });
+  },
+  'server-rebooted': (server) => {
+    losePower(server, 'unreachable');
+  },
+  'contact-regained': (server) => (server.power = 'up'),
   'quorum-lost': (server) => (server.lostQuorum = true),
   'quorum-acquired': (server) => (server.lostQuorum = false),
   'became-master': (server) => Object.assign(server, { started: true, joining: null }),
@@ -160,7 +169,8 @@ const changesToSubject: Partial<Record<string, Change>> = {
     });
     const both = [server, servers[node] ?? server];
     const isRunning = both.some(({ joining }) => joining === null);
-    for (const each of both) if (each.power === 'up') each.joining = isRunning ? null : 'met';
+    for (const each of both)
+      if (each.power === 'up' || each.power === 'unreachable') each.joining = isRunning ? null : 'met';
   },
   'fence-asked': (server) => (server.fencing ??= 'asked'),
   'fence-confirmed': (server) => (server.fencing = null),

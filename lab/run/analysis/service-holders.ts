@@ -38,7 +38,8 @@ const reports: Readonly<Record<string, { ends: string; of: HoldingPeriod['of'] }
 export function holdingPeriodsOf(events: readonly TimelineEvent[], endMs: number): HoldingPeriod[] {
   const inOrder = [...events].sort((a, b) => a.atMs - b.atMs);
   const losses = inOrder.flatMap((event) =>
-    ['node-lost', 'fenced', 'reset-itself'].includes(event.kind) && event.subject !== undefined
+    ['node-lost', 'fenced', 'reset-itself', 'contact-lost'].includes(event.kind) &&
+    event.subject !== undefined
       ? [{ node: event.subject, atMs: event.atMs }]
       : [],
   );

@@ -1,5 +1,5 @@
 import { phaseLabel } from '../../../lab/results/phases.ts';
-import { maxStallIn, type Window } from '../../../lab/results/record.ts';
+import { hasLimit, maxStallIn, type Window } from '../../../lab/results/record.ts';
 import { sum } from '../../../lab/results/figures.ts';
 import { listed, percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
 import { isStallUnfinished } from '../verdict.ts';
@@ -10,7 +10,7 @@ import { isStallUnfinished } from '../verdict.ts';
  */
 export function budgetSentences(window: Window): string[] {
   const { stallSeconds, budget } = window;
-  if (stallSeconds === null) return [];
+  if (stallSeconds === null || !hasLimit(window)) return [];
   const spareSeconds = budget.seconds - stallSeconds;
   const used =
     spareSeconds >= 0

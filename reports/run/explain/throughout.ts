@@ -25,7 +25,7 @@ export function delaySentences({ blow: delay }: RunRecord): string[] {
   ];
 }
 
-function holderSentences({ tenures: periods, durationMs, checks }: RunRecord): string[] {
+function holderSentences({ tenures: periods, durationMs, checks, measurement }: RunRecord): string[] {
   const overlaps = overlapsOf(periods);
   const hasGaps = checks.some(({ name, verdict }) => name === 'never-two-active' && verdict === 'unknown');
   const watched = holdingKinds.filter((of) => periods.some((period) => period.of === of));
@@ -43,7 +43,8 @@ function holderSentences({ tenures: periods, durationMs, checks }: RunRecord): s
       `${listed(holders)} both ${holdingWords[of].byTwo} for ${shortSeconds((toMs - fromMs) / 1000)}, from ${moment(fromMs)}.`,
   );
   if (conflicts.length > 0) return [...holdings, ...conflicts];
-  if (hasGaps) return [...holdings, 'It is unknown whether the servers were ever active at the same time.'];
+  if (hasGaps || measurement !== undefined)
+    return [...holdings, 'It is unknown whether the servers were ever active at the same time.'];
   return [...holdings, 'The servers were never active at the same time.'];
 }
 

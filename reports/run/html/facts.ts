@@ -107,7 +107,8 @@ export function faultSection(record: RunRecord): Html {
   return h`<section aria-labelledby="faults"><h2 id="faults">Faults</h2>${table('Faults', head, rows, { numeric: [2, 3, 4] })}</section>`;
 }
 
-export function finalSection({ final, twin }: RunRecord): Html {
+export function finalSection({ final, twin, measurement }: RunRecord): Html {
+  if (measurement !== undefined) return h``;
   const body =
     final === null ? h`<p class="note">The final state was not read.</p>` : finalState(final, twin);
   return h`<section aria-labelledby="final"><h2 id="final">Final state</h2>${body}</section>`;

@@ -1,6 +1,6 @@
 import { phaseColour } from '../../../lab/results/phases.ts';
 import { longestLockWait } from '../../../lab/results/clients/lock-wait.ts';
-import type { RunRecord, Window } from '../../../lab/results/record.ts';
+import { hasLimit, type RunRecord, type Window } from '../../../lab/results/record.ts';
 import { networkSentences, clientSentences, errorSentences, hostSentences } from '../explain/meanwhile.ts';
 import { isSurprising, predictionLine } from '../explain/prediction.ts';
 import { exactSeconds, percent, roundSeconds } from '../../shared/figures.ts';
@@ -76,6 +76,7 @@ function colourOf(part: PhasePart): string {
 }
 
 function budget(window: Window, seconds: number): Html {
+  if (!hasLimit(window)) return h``;
   const share = seconds / window.budget.seconds;
   const scale = Math.max(1, share);
   const over = share > 1;

@@ -79,6 +79,13 @@ const known: Record<
     stalls: [37.365],
     loss: null,
   },
+  'schema-13-inspected-dead-bmc': {
+    schema: 13,
+    verdict: 'fail',
+    judgedNow: 'fail',
+    stalls: [147.149, 160.02],
+    loss: 0,
+  },
 };
 
 describe('records of older releases', () => {

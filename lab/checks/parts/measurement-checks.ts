@@ -1,0 +1,21 @@
+import type { Check } from '../../check.ts';
+import { overlapsOf } from '../../results/cluster/overlaps.ts';
+import { maxStallIn, type RunRecord } from '../../results/record.ts';
+import { clientsFollowed } from '../clients-followed.ts';
+import { clientsResume } from '../clients-resume.ts';
+import { failoverSeen } from '../failover-seen.ts';
+import { measurementSound } from '../measurement-sound.ts';
+import { neverTwoActive } from '../never-two-active.ts';
+import { stallWithinBudget } from '../stall-within-budget.ts';
+
+/** Returns the checks of a measurement of a real cluster, besides those of every run. */
+export function measurementChecks(record: RunRecord): Check[] {
+  return [
+    failoverSeen,
+    maxStallIn(record) === undefined ? clientsResume : stallWithinBudget,
+    // A server that lab cannot reach may be active unseen, so this check could never pass.
+    ...(overlapsOf(record.tenures).length > 0 ? [neverTwoActive] : []),
+    clientsFollowed,
+    measurementSound,
+  ];
+}

@@ -1,0 +1,124 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { writeIntervalSetting } from '../../../provisioners/parts/cluster/cluster-settings.ts';
+import { findProgram } from '../../machines/host/programs.ts';
+import type { MeasureRequest } from '../../real-cluster/request.ts';
+import { parseMachines } from '../../real-cluster/targets.ts';
+import { longestMeasurementMs } from '../../real-cluster/when-to-end.ts';
+import type { Settings } from '../../stack.ts';
+import { applicationSettings, unusedSettingMessages } from '../../stack/application-settings.ts';
+import { UsageError, inQuotes } from '../../util/errors.ts';
+import { durationSeconds, formatDuration } from '../../util/time/duration.ts';
+import { assignments, choiceOf, clientAndLoadSettings, maxStallOf } from '../options.ts';
+import type { CliContext } from '../program.ts';
+
+type Texts = Partial<
+  Record<'maxStall' | 'for' | 'client' | 'name' | 'note' | 'sshConfig', string | undefined>
+>;
+
+export interface MeasureOptions extends Texts {
+  server?: string[] | undefined;
+  set?: string[] | undefined;
+  sudo?: true | undefined;
+  offlineLimit: string;
+}
+
+/** Validates the command line of `lab measure`. @throws UsageError */
+export function measureRequest(
+  { cwd, env, argv = [] }: CliContext,
+  operands: readonly string[],
+  options: MeasureOptions,
+): MeasureRequest {
+  const command = argv.includes('--') ? argv.slice(argv.indexOf('--') + 1) : [];
+  const targetTexts = operands.slice(0, operands.length - command.length);
+  if (targetTexts.length === 0)
+    throw new UsageError(
+      'no target given',
+      "name it before '--', e.g. 'lab measure web1:/mnt/share -- <command>'",
+    );
+  const machines = parseMachines(targetTexts, options.server ?? [], { cwd, platform: process.platform });
+  if (options.sudo === true && machines.servers.length === 0)
+    throw new UsageError(
+      '--sudo has no effect without --server',
+      'clients are measured as the user who logs in',
+    );
+  ensureRunnable(command, cwd, env);
+  return {
+    ...machines,
+    access: { cwd, env, sudo: options.sudo === true, sshConfig: sshConfigOf(options.sshConfig, cwd) },
+    settings: settingsOf(options),
+    command,
+    forMs: options.for === undefined ? undefined : 1000 * secondsOf('--for', options.for, 1),
+    maxStallSeconds: maxStallOf(options.maxStall),
+    offlineSeconds: secondsOf('--offline-limit', options.offlineLimit, shortestOfflineSeconds),
+    name: limitedText('--name', options.name, 100),
+    note: limitedText('--note', options.note, 2000),
+  };
+}
+
+/** A keeper hears from lab once a second, and a busy machine may be late. */
+const shortestOfflineSeconds = 5;
+
+function secondsOf(option: string, text: string, least: number): number {
+  const seconds = /^\d{1,6}s$/.test(text) ? Number.parseInt(text) : durationSeconds(text, option);
+  const most = longestMeasurementMs / 1000;
+  if (seconds >= least && seconds <= most) return seconds;
+  throw new UsageError(
+    `${option} must be from ${formatDuration(least)} to ${formatDuration(most)}, not ${inQuotes(text)}`,
+    `e.g. ${option} 10m`,
+  );
+}
+
+function limitedText(option: string, text: string | undefined, maxLength: number): string | undefined {
+  if (text === undefined || (text.trim() !== '' && text.length <= maxLength)) return text?.trim();
+  throw new UsageError(`${option} must have 1 to ${maxLength} characters, not ${text.trim().length}`);
+}
+
+function sshConfigOf(file: string | undefined, cwd: string): string | undefined {
+  if (file === undefined) return undefined;
+  if (existsSync(resolve(cwd, file))) return resolve(cwd, file);
+  throw new UsageError(
+    `--ssh-config: there is no file ${inQuotes(file)}`,
+    'paths are relative to the working folder',
+  );
+}
+
+/**
+ * A misspelt program would otherwise only fail once the clients are writing. A command line is left to the
+ * shell.
+ */
+function ensureRunnable([program, ...args]: readonly string[], cwd: string, env: NodeJS.ProcessEnv): void {
+  if (program === undefined || args.length === 0 || process.platform === 'win32') return;
+  const exists = program.includes('/')
+    ? existsSync(resolve(cwd, program))
+    : findProgram(program, env['PATH'] ?? '') !== undefined;
+  if (!exists)
+    throw new UsageError(
+      `there is no program ${inQuotes(program)}`,
+      "the command after '--' runs on this computer; quote all of it to use a shell",
+    );
+}
+
+/** lab installs nothing on a real client, and puts no load on it. */
+const labOnly = ['client.files', 'client.packages', 'load', 'load.rate'];
+const knownSettings = [
+  writeIntervalSetting,
+  ...applicationSettings.filter(({ name }) => !labOnly.includes(name)),
+];
+
+function settingsOf({ set = [], client }: MeasureOptions): Settings {
+  const given = { ...assignments(set), ...clientAndLoadSettings({ client }) };
+  const names = knownSettings.map(({ name }) => name);
+  for (const name of Object.keys(given)) choiceOf(names, name, 'lab measure has no setting');
+  const values = knownSettings.flatMap(({ name, schema, defaults, isOptional }) => {
+    const text = given[name];
+    if (text === undefined) return isOptional === true ? [] : [[name, defaults.current] as const];
+    const { data, error } = schema.safeParse(text);
+    if (error === undefined) return [[name, data] as const];
+    throw new UsageError(`${name}=${inQuotes(text)}: ${error.issues[0]?.message ?? 'it is not valid'}`);
+  });
+  const settings = Object.fromEntries(values);
+  const [unused] = unusedSettingMessages(settings);
+  if (unused !== undefined) throw new UsageError(unused, 'add --client <command>');
+  return settings;
+}

@@ -1,0 +1,105 @@
+import { commandText } from '../../real-cluster/fault-command.ts';
+import type { ClientStatus, MeasureRequest, Operator } from '../../real-cluster/request.ts';
+import { inSeconds } from '../../results/figures.ts';
+import { withResolvers } from '../../util/concurrent.ts';
+import { InterruptedError } from '../../util/errors.ts';
+import { counted } from '../../util/text/counted.ts';
+import { printable } from '../../util/text/printable.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
+import { formatDuration } from '../../util/time/duration.ts';
+import { printNote } from '../output.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
+import { withProgress, type CommandProgress } from '../terminal/progress.ts';
+
+/** Connects a measurement with the terminal: what it shows, and what Enter and Ctrl-C do. */
+export async function withOperator<T>(
+  context: CliContext,
+  options: GlobalOptions,
+  request: MeasureRequest,
+  work: (operator: Operator) => Promise<T>,
+): Promise<T> {
+  const abandon = new AbortController();
+  const skip = new AbortController();
+  const end = withResolvers<'enter' | 'interrupt'>();
+  const over = withResolvers<undefined>();
+  const onInput = (chunk: Buffer | string): void => {
+    if (/[\r\n]/.test(chunk.toString())) end.resolve('enter');
+  };
+  const stopListening = (): void => {
+    context.stdin.off('data', onInput).pause();
+    over.resolve(undefined);
+  };
+  context.onNextInterrupt?.(() => {
+    abandon.abort(new InterruptedError());
+  });
+  const skipOnNextInterrupt = (): void => {
+    context.onNextInterrupt?.(() => {
+      skip.abort(new InterruptedError());
+    });
+  };
+  return await withProgress(context, { ...options, isUnpredictable: true }, (progress) => {
+    // Even with --quiet, a person who causes the fault must know when to begin.
+    const isPromptNeeded = options.quiet === true && request.command.length === 0;
+    const operator: Operator = {
+      progress,
+      abandon: AbortSignal.any([abandon.signal, context.signal]),
+      begin: () => {
+        if (isPromptNeeded) printNote(context, promptOf(request));
+        progress.announce(promptOf(request));
+        void progress.step('measure', () => over.promise);
+        context.stdin.on('data', onInput).on('error', () => undefined);
+        context.onNextInterrupt?.(() => {
+          end.resolve('interrupt');
+          skipOnNextInterrupt();
+        });
+        return { end: end.promise };
+      },
+      show: statusPrinter(progress),
+      conclude: () => {
+        stopListening();
+        progress.showAbove([]);
+        progress.note('Ctrl-C now skips the remaining checks.');
+        skipOnNextInterrupt();
+        return skip.signal;
+      },
+    };
+    return work(operator).finally(stopListening);
+  });
+}
+
+function promptOf({ command, forMs }: MeasureRequest): string {
+  const after = forMs === undefined ? '' : `, or wait for ${formatDuration(forMs / 1000)}`;
+  if (command.length === 0) return `All clients work. Cause the failover now. To end, press Enter${after}.`;
+  const text = printable(withoutSecrets(commandText(command)));
+  return `All clients work. lab now runs: ${text}`;
+}
+
+/** Returns a function that shows what each client does now, and leaves a line for each change. */
+function statusPrinter(progress: CommandProgress): Operator['show'] {
+  const known = new Map<string, ClientStatus>();
+  return (statuses) => {
+    const width = Math.max(...statuses.map(({ name }) => name.length));
+    progress.showAbove(statuses.map((status) => `  ${status.name.padEnd(width)}  ${stateInWords(status)}`));
+    for (const status of statuses) {
+      const before = known.get(status.name);
+      known.set(status.name, status);
+      if (before !== undefined && before.state !== status.state) progress.note(changeInWords(before, status));
+    }
+  };
+}
+
+function stateInWords({ state, blockedMs, acknowledged, onlyConnects }: ClientStatus): string {
+  if (state === 'working') return `working, ${counted(acknowledged, onlyConnects ? 'connection' : 'write')}`;
+  if (state === 'blocked') return `BLOCKED for ${inSeconds(blockedMs)}`;
+  return state === 'lost' ? 'lost' : 'no connection; its writer goes on';
+}
+
+function changeInWords(before: ClientStatus, { name, state }: ClientStatus): string {
+  if (state === 'lost') return `lab has lost ${name}`;
+  if (state === 'unreachable') return `lab has no connection to ${name}; its writer goes on`;
+  if (before.state === 'unreachable')
+    return `lab reaches ${name} again${state === 'blocked' ? ', which is blocked' : ''}`;
+  return state === 'blocked'
+    ? `${name} is blocked`
+    : `${name} works again, after about ${inSeconds(before.blockedMs)}`;
+}

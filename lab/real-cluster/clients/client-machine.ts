@@ -1,0 +1,51 @@
+import type { ExecOptions, ExecResult, Machine } from '../../machines/machine.ts';
+import { CommandError, InfrastructureError, InterruptedError, TimeoutError } from '../../util/errors.ts';
+import type { Keeper } from './keeper.ts';
+
+/**
+ * A client of a real cluster. Unlike a machine of a lab, it has no power switch, no clock to set and no
+ * upload, and its commands run as the user who has logged in.
+ */
+export type ClientMachine = Pick<Machine, 'name' | 'exec' | 'stream' | 'monotonicClock'>;
+
+export function clientMachine(name: string, keeper: Keeper): ClientMachine {
+  return {
+    name,
+    monotonicClock: keeper.monotonicClock,
+    stream: (command, onLine) => Promise.resolve(keeper.start(command, { onLine })),
+    exec: (command, options = {}) => runToEnd(name, keeper, command, options),
+  };
+}
+
+/** The keeper enforces the time limit, so a broken connection does not use it up. */
+async function runToEnd(
+  name: string,
+  keeper: Keeper,
+  command: string,
+  { timeoutMs = 60_000, signal, input, allowFailure = false }: ExecOptions,
+): Promise<ExecResult> {
+  if (signal?.aborted === true) throw new InterruptedError();
+  const output: string[] = [];
+  const complaints: string[] = [];
+  const job = keeper.start(command, {
+    onLine: (line) => void output.push(`${line}\n`),
+    onComplaint: (line) => void complaints.push(`${line}\n`),
+  });
+  if (typeof input === 'string' && input !== '') job.write(input);
+  const status = await new Promise<number | null>((resolve, reject) => {
+    const interrupt = (): void => {
+      void job.stop(0);
+      reject(new InterruptedError());
+    };
+    signal?.addEventListener('abort', interrupt, { once: true });
+    void job.stop(timeoutMs).then((ended) => {
+      signal?.removeEventListener('abort', interrupt);
+      resolve(ended);
+    });
+  });
+  if (keeper.whyLost !== undefined) throw new InfrastructureError(`lab has lost ${name}: ${keeper.whyLost}`);
+  if (status === null) throw new TimeoutError(`a command on ${name}`, timeoutMs, 'no answer');
+  const result = { stdout: output.join(''), stderr: complaints.join(''), status };
+  if (status !== 0 && !allowFailure) throw new CommandError(name, command, status, result.stderr);
+  return result;
+}

@@ -1,0 +1,122 @@
+import type { RunningWriter } from '../../probe.ts';
+import type { Journal } from '../../run/journal.ts';
+import { runApplications, type Applications } from '../../run/writers/applications.ts';
+import type { RepeatedCommand } from '../../run/writers/caller.ts';
+import { clientProgram } from '../../run/writers/client-program.ts';
+import { watchLock, type LockWatch } from '../../run/writers/lock-watch.ts';
+import { allocatedSectors } from '../../run/writers/start-writer.ts';
+import { startWriterProgram, type WriterProgram } from '../../run/writers/writer.ts';
+import type { Settings } from '../../stack.ts';
+import { applicationDefaults } from '../../stack/application-settings.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { longestMeasurementMs } from '../when-to-end.ts';
+import { isNfs, workloadOn } from './mounts.ts';
+import { clientScript, isWriting, pathOn, type Client, type WritingClient } from './prepare-client.ts';
+import { recordsFile } from './read-back.ts';
+
+/** The keeper ends the programs. This limit only has to be longer than any measurement. */
+const lifetimeSeconds = (2 * longestMeasurementMs) / 1000;
+/** A connection that is not accepted within this time has failed. The clients of a twin wait as long. */
+const connectTimeoutMs = 2000;
+
+export const intervalMsOf = (settings: Settings): number => Number(settings['probe.intervalMs']);
+
+export function startWriterOn(
+  client: Client,
+  settings: Settings,
+  runStartMs: number,
+): Promise<RunningWriter> {
+  const program = { ...programOf(client), intervalMs: intervalMsOf(settings), lifetimeSeconds };
+  return startWriterProgram({ machine: () => client.machine }, client.name, program, runStartMs);
+}
+
+function programOf(client: Client): Omit<WriterProgram, 'intervalMs'> {
+  const { target, serviceAddress = '' } = client;
+  if (isWriting(client)) {
+    const { mount, isDirect } = client.folder;
+    return {
+      program: clientProgram('file-writer', { isDirect }),
+      path: pathOn(client, client, recordsFile),
+      extraArguments: [workloadOn(mount) === 'block-append' ? allocatedSectors : 0],
+    };
+  }
+  const [protocol, port] = target.kind === 'address' ? [target.protocol, target.port] : ['tcp', 0];
+  const extraArguments = [protocol, serviceAddress, port, connectTimeoutMs];
+  return { program: clientProgram('connection-probe'), path: '', extraArguments };
+}
+
+/** Starts the lock test, on a file in the folder of the holder. */
+export async function startLockTest(
+  holder: WritingClient,
+  contender: WritingClient,
+  at: { runStartMs: number; signal: AbortSignal },
+): Promise<LockWatch> {
+  const path = pathOn(holder, holder, 'lock');
+  // A write lock needs a file that is open for writing.
+  if (holder.folder.user !== contender.folder.user)
+    await holder.machine.exec(`umask 0; : >${shellQuote(path)}`, { signal: at.signal });
+  return await watchLock(
+    { machine: holder.machine, path },
+    { machine: contender.machine, path: pathOn(contender, holder, 'lock') },
+    at,
+  );
+}
+
+/** Runs the user's own command on every client, if there is one. */
+export function ownClientOn(
+  clients: readonly Client[],
+  settings: Settings,
+  runStartMs: number,
+): Applications {
+  const clientNamed = (name: string): Client => {
+    const client = clients.find((each) => each.name === name);
+    if (client === undefined) throw new RangeError(`there is no client ${name}`);
+    return client;
+  };
+  const succeededFile = (name: string): string => `${clientNamed(name).keeper.folder}/succeeded`;
+  const place = {
+    machine: (name: string) => clientNamed(name).machine,
+    jobs: 'client.command' in settings ? clients.map((client) => ownJobOf(client, settings)) : [],
+    install: () => Promise.resolve(),
+    prepareVerification: async (name: string, succeeded: string, signal: AbortSignal) => {
+      const file = succeededFile(name);
+      await clientNamed(name).machine.exec(`cat >${shellQuote(file)}`, { input: succeeded, signal });
+      return file;
+    },
+  };
+  return runApplications(place, settings, runStartMs);
+}
+
+function ownJobOf(client: Client, settings: Settings): RepeatedCommand {
+  const { name, target, serviceAddress, keeper } = client;
+  return {
+    kind: 'own',
+    client: name,
+    command: String(settings['client.command']),
+    intervalMs: Number(settings['client.intervalMs'] ?? applicationDefaults.intervalMs),
+    folder: keeper.workingFolder,
+    lifetimeSeconds,
+    environment: {
+      LAB_CLIENT: name,
+      ...(serviceAddress !== undefined && { LAB_ADDRESS: serviceAddress }),
+      ...(target.kind === 'address' && { LAB_PORT: target.port }),
+      ...(isWriting(client) && { LAB_DIRECTORY: pathOn(client, client) }),
+    },
+  };
+}
+
+/** The program looks this often, so a connection may have been made this much later than its event says. */
+const connectionCheckMs = 200;
+
+/** Notes when the client of an NFS mount connects again. That tells its own retries from a grace period. */
+export function watchConnections({ name, folder, keeper }: Client, journal: Journal): void {
+  if (folder === undefined || !isNfs(folder.mount)) return;
+  const onLine = (line: string, hostMs: number): void => {
+    const event = { source: 'probe', kind: 'connection-accepted', subject: name } as const;
+    journal.noteDatedBy({ ...event, text: `the NFS server answers ${name} on a new connection` }, () => ({
+      hostMs: keeper.monotonicClock.toHost(Number(line))?.hostMs ?? hostMs,
+      uncertaintyMs: connectionCheckMs,
+    }));
+  };
+  keeper.start(clientScript('nfs-connections.pl', folder.mount.escapedPoint), { onLine });
+}

@@ -1,0 +1,124 @@
+import type { WriterData } from '../probe.ts';
+import type { RunRecord } from '../results/record.ts';
+import type { Journal } from '../run/journal.ts';
+import type { Applications } from '../run/writers/applications.ts';
+import type { LockWatch } from '../run/writers/lock-watch.ts';
+import type { ReadBackResult } from '../stack.ts';
+import { LabError, ignoring } from '../util/errors.ts';
+import type { Progress } from '../util/progress.ts';
+import { waitFor, type PollResult } from '../util/time/wait.ts';
+import type { WritingClient } from './clients/prepare-client.ts';
+import { readBack } from './clients/read-back.ts';
+import { intervalMsOf } from './clients/workloads.ts';
+import type { ClientStatus, MeasureRequest } from './request.ts';
+import type { ServerWatch } from './servers/watch-servers.ts';
+import { statusOf, type WorkingClient } from './watch-clients.ts';
+
+/** Everything that runs during a measurement. */
+export interface Running {
+  journal: Journal;
+  clients: WorkingClient[];
+  /** For each client that writes, the other clients that see its folder. */
+  readers: Map<WritingClient, WritingClient[]>;
+  servers: ServerWatch;
+  lock: LockWatch | undefined;
+  applications: Applications;
+}
+
+/** What the clients report after a measurement. */
+export interface Conclusion extends Pick<RunRecord, 'locks'> {
+  /** When the writers were told to stop, on the clock of the run. */
+  stoppedMs: number;
+  /** The results of the clients that lab has followed to the end. */
+  data: WriterData[];
+  /** For each of the other clients, why lab has lost it. */
+  lost: Map<string, string>;
+  readBacks: Required<Pick<ReadBackResult, 'texts' | 'unread'>>;
+  calls: NonNullable<RunRecord['applications']>;
+}
+
+/** How long lab waits for clients that are blocked when the measurement ends. */
+const lastWritesMs = 15_000;
+/** The timeout of each step of the lock test. It must exceed the grace period of NFS, 90 s by default. */
+const lockAnswerMs = 120_000;
+const lockAnswerWhileBlockedMs = 10_000;
+
+/**
+ * Stops the writers, and checks the lock and the data.
+ * @param skip makes every step give up at once; the results then say what is missing
+ */
+export async function conclude(
+  { settings, offlineSeconds }: MeasureRequest,
+  { journal, clients, readers, servers, lock, applications }: Running,
+  progress: Progress,
+  skip: AbortSignal,
+): Promise<Conclusion> {
+  const inState = (wanted: ClientStatus['state']): string[] =>
+    clients
+      .map((each) => statusOf(each, intervalMsOf(settings), journal.nowMs()))
+      .flatMap(({ name, state }) => (state === wanted ? name : []));
+  const untilNone = async (state: ClientStatus['state'], what: string, timeoutMs: number): Promise<void> => {
+    const names = inState(state);
+    if (names.length === 0) return;
+    const poll = (): PollResult<true> =>
+      inState(state).length === 0 ? { done: true, value: true } : { done: false, state };
+    await progress.step(`wait for ${what} ${names.join(', ')}`, () =>
+      waitFor(what, poll, { timeoutMs, everyMs: 100, signal: skip }).catch(ignoring(LabError)),
+    );
+  };
+  const stopGivingUp = giveUpWhenSkipped(clients, skip);
+  try {
+    await untilNone('unreachable', 'the connection to', 1000 * offlineSeconds);
+    await untilNone('blocked', 'the last write of', lastWritesMs);
+    await servers.endInspections();
+    const isBlocked = inState('blocked').length > 0;
+    if (applications.writers.length > 0)
+      await progress.step('wait for the last calls of your client', () =>
+        applications.conclude(!isBlocked, skip).catch(ignoring(LabError)),
+      );
+    const stoppedMs = journal.nowMs();
+    const { data, lost } = await stopWriters(clients);
+    const timeoutMs = isBlocked ? lockAnswerWhileBlockedMs : lockAnswerMs;
+    if (lock !== undefined)
+      await progress.step('check the file lock', () =>
+        lock.conclude({ timeoutMs, signal: skip }).catch(ignoring(LabError)),
+      );
+    const readBacks =
+      readers.size === 0
+        ? { texts: [], unread: [] }
+        : await progress.step('read back every acknowledged write', () => readBack(readers, isBlocked, skip));
+    const [locks = null, calls] = await Promise.all([lock?.stop(), applications.stop()]);
+    return { stoppedMs, data, lost, readBacks, locks, calls };
+  } finally {
+    stopGivingUp();
+  }
+}
+
+/** Once the operator has skipped the rest, nothing may wait for a client that does not answer. */
+function giveUpWhenSkipped(clients: readonly WorkingClient[], skip: AbortSignal): () => void {
+  const timer = setInterval(() => {
+    if (!skip.aborted) return;
+    for (const { keeper } of clients.map(({ client }) => client))
+      if (!keeper.isAnswering)
+        keeper.giveUp('it did not answer, and the wait for it was skipped with Ctrl-C');
+  }, 100);
+  return () => {
+    clearInterval(timer);
+  };
+}
+
+/** The silence of a client that lab has lost says nothing about the cluster, so its results are left out. */
+async function stopWriters(clients: readonly WorkingClient[]): Promise<Pick<Conclusion, 'data' | 'lost'>> {
+  const lost = new Map<string, string>();
+  const results = await Promise.all(
+    clients.map(async ({ client, writer }) => {
+      const hasEndedEarly = writer.ended;
+      const data = await writer.stop({ hurry: true });
+      const why = client.keeper.whyLost ?? (hasEndedEarly ? 'its writer has ended unexpectedly' : undefined);
+      if (why === undefined) return [data];
+      lost.set(client.name, why);
+      return [];
+    }),
+  );
+  return { data: results.flat(), lost };
+}

@@ -1,0 +1,158 @@
+import { startJournal } from '../run/journal.ts';
+import { untilAllWrite, untilOnSchedule } from '../run/writers.ts';
+import { awaitAll } from '../util/concurrent.ts';
+import { lockPairOf } from './clients/lock-pair.ts';
+import { findReaders } from './clients/find-readers.ts';
+import { isWriting, prepareClient, type Client } from './clients/prepare-client.ts';
+import { visitClient, type Visit } from './clients/visit.ts';
+import {
+  intervalMsOf,
+  ownClientOn,
+  startLockTest,
+  startWriterOn,
+  watchConnections,
+} from './clients/workloads.ts';
+import { conclude, type Conclusion, type Running } from './conclude.ts';
+import { startFaultCommand } from './fault-command.ts';
+import { mountCautions } from './record/cautions.ts';
+import type { Observations } from './record/observations.ts';
+import type { MeasureRequest, Operator } from './request.ts';
+import { readServerFacts, type ServerFacts } from './servers/server-facts.ts';
+import { serverMachine } from './servers/server-machine.ts';
+import { serverWatch, type ServerWatch } from './servers/watch-servers.ts';
+import { watchUntilEnd, type WorkingClient } from './watch-clients.ts';
+
+/** The machines of a measurement, once lab has shown that it can use them. */
+interface Prepared extends Pick<Running, 'readers'> {
+  clients: Client[];
+  serverFacts: ServerFacts[];
+}
+
+/**
+ * Measures a real cluster while the operator breaks it. However that ends, lab then removes what it has put
+ * on the clients.
+ * @throws HostError or InfrastructureError if the measurement cannot begin; InterruptedError if it is
+ *   abandoned
+ */
+export async function measureCluster(request: MeasureRequest, operator: Operator): Promise<Observations> {
+  const { progress } = operator;
+  const visits: Visit[] = [];
+  let servers: ServerWatch | undefined;
+  const leave = async (): Promise<string[]> => {
+    const [, ...leftovers] = await Promise.all([servers?.stop(), ...visits.map((visit) => visit.leave())]);
+    return leftovers.flat();
+  };
+  let seen: Omit<Observations, 'leftovers'>;
+  try {
+    const prepared = await progress.step('check the machines', () =>
+      prepare(request, visits, operator.abandon),
+    );
+    for (const caution of mountCautions(prepared.clients)) progress.note(caution);
+    const journal = startJournal();
+    servers = serverWatch(request.access, prepared.serverFacts, prepared.clients, journal);
+    const running = await start(request, prepared, { journal, servers }, operator);
+    seen = { request, ...running, ...(await measure(request, running, operator)) };
+  } catch (error) {
+    for (const leftover of await leave()) progress.note(leftover);
+    throw error;
+  }
+  return { ...seen, leftovers: await progress.step('clean up', leave) };
+}
+
+/**
+ * Reaches every machine before it creates anything.
+ * @param visits gets each client as soon as lab is on it
+ */
+async function prepare(request: MeasureRequest, visits: Visit[], signal: AbortSignal): Promise<Prepared> {
+  const { access, targets, servers, offlineSeconds } = request;
+  const serverFacts = await awaitAll(
+    servers.map((server) => readServerFacts(server, serverMachine(access, server), signal)),
+  );
+  const inOrder = await awaitAll(
+    targets.map(async (target) => {
+      const visit = await visitClient(access, target, offlineSeconds, signal);
+      visits.push(visit);
+      return visit;
+    }),
+  );
+  const clients = await awaitAll(
+    inOrder.map(({ target, keeper, folderName }) => prepareClient(target, keeper, folderName, signal)),
+  );
+  return { clients, readers: await findReaders(clients.filter(isWriting), signal), serverFacts };
+}
+
+const onScheduleWithinMs = 10_000;
+const firstWritesWithinMs = 30_000;
+/** `untilAllWrite` waits for this many writes. */
+const firstWrites = 20;
+
+async function start(
+  { settings }: MeasureRequest,
+  { clients, readers, serverFacts }: Prepared,
+  { journal, servers }: Pick<Running, 'journal' | 'servers'>,
+  { progress, abandon: signal }: Operator,
+): Promise<Running> {
+  const { runStartMs } = journal;
+  if (serverFacts.length > 0) await progress.step('look at the healthy servers', () => servers.start(signal));
+  const pair = lockPairOf(readers);
+  const lock =
+    'holder' in pair
+      ? await progress.step('lock a file', () =>
+          startLockTest(pair.holder, pair.contender, { runStartMs, signal }),
+        )
+      : undefined;
+  return await progress.step('wait until the clients work', async () => {
+    const working: WorkingClient[] = [];
+    for (const client of clients) {
+      watchConnections(client, journal);
+      working.push({ client, writer: await startWriterOn(client, settings, runStartMs) });
+    }
+    const applications = ownClientOn(clients, settings, runStartMs);
+    await applications.start(signal);
+    const writers = working.map(({ writer }) => writer);
+    const intervalMs = intervalMsOf(settings);
+    // A writer that stays late is not waited for. The check of the measurement will say so.
+    const late = await untilOnSchedule(writers, intervalMs, signal, onScheduleWithinMs);
+    if (late === undefined)
+      journal.note({ source: 'lab', kind: 'schedule-kept', text: 'the writers are on schedule' });
+    await untilAllWrite(writers, { timeoutMs: firstWritesWithinMs + firstWrites * intervalMs, signal });
+    return { journal, clients: working, readers, servers, lock, applications };
+  });
+}
+
+async function measure(
+  request: MeasureRequest,
+  running: Running,
+  operator: Operator,
+): Promise<Conclusion & Pick<Observations, 'beganMs' | 'endedBy' | 'command'>> {
+  const { journal, clients, servers } = running;
+  const { end } = operator.begin();
+  const beganMs = journal.nowMs();
+  const showOutput = (line: string): void => {
+    operator.progress.note(`> ${line}`);
+  };
+  const faultCommand =
+    request.command.length === 0
+      ? undefined
+      : startFaultCommand(request.command, request.access, journal, showOutput);
+  const inspecting = new AbortController();
+  servers.inspectOutages(
+    clients.map(({ writer }) => writer),
+    inspecting.signal,
+  );
+  const endedBy = await watchUntilEnd({
+    request,
+    journal,
+    clients,
+    servers,
+    command: faultCommand,
+    operator,
+    end,
+  });
+  const command = faultCommand?.stop() ?? null;
+  const skip = operator.conclude();
+  skip.addEventListener('abort', () => {
+    inspecting.abort();
+  });
+  return { beganMs, endedBy, command, ...(await conclude(request, running, operator.progress, skip)) };
+}

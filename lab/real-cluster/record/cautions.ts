@@ -1,0 +1,118 @@
+import type { TimelineEvent } from '../../results/events/timeline.ts';
+import type { FaultCommand, Measurement } from '../../results/measurement.ts';
+import { counted } from '../../util/text/counted.ts';
+import { lockPairOf } from '../clients/lock-pair.ts';
+import { isNfs, isOnNetwork, softOptionOf } from '../clients/mounts.ts';
+import { isWriting, type Client, type WritingClient } from '../clients/prepare-client.ts';
+import type { FollowedServer } from '../servers/follow-server.ts';
+import type { Observations } from './observations.ts';
+
+/** Says what is odd about the targets. lab prints this before the measurement begins, too. */
+export function mountCautions(clients: readonly Client[]): string[] {
+  return clients.filter(isWriting).flatMap(cautionsOfClient);
+}
+
+function cautionsOfClient({ target: { text }, folder: { mount, isDirect } }: WritingClient): string[] {
+  const cautions: string[] = [];
+  if (!isOnNetwork(mount))
+    cautions.push(
+      `${text} is on ${mount.type} (${mount.source}, mounted at ${mount.point}), which is not a network or cluster file system. Unless that is a disk of the cluster, this is the wrong target.`,
+    );
+  const soft = softOptionOf(mount);
+  if (soft !== undefined) {
+    const source = isNfs(mount) ? 'nfs(5)' : 'mount.cifs(8)';
+    cautions.push(`${text} is mounted ${soft}, so writes may fail instead of waiting (${source}).`);
+  }
+  if (!isDirect)
+    cautions.push(
+      `${text} does not accept O_DIRECT, so the client's cache may send lost writes again, and hide a small loss.`,
+    );
+  return cautions;
+}
+
+export function cautionsOf(seen: Observations, events: readonly TimelineEvent[]): string[] {
+  const { servers, log } = seen.servers;
+  return [
+    ...mountCautions(seen.clients.map(({ client }) => client)),
+    ...commandCautions(seen.command),
+    ...servers.flatMap((server) => serverCautions(server, events)),
+    ...unknownServerCautions(servers, events),
+    ...(log.dropped > 0
+      ? [`The servers logged too much: ${counted(log.dropped, 'line')} could not be kept.`]
+      : []),
+  ];
+}
+
+/** A command that halts a server often fails, so its status decides nothing. */
+function commandCautions(command: FaultCommand | null): string[] {
+  if (command === null || command.status === 0) return [];
+  if (command.endedMs === null) return ['Your command had not returned when the measurement ended.'];
+  const how = command.status === null ? 'was ended by a signal' : `ended with status ${command.status}`;
+  const last = command.output.findLast((line) => line.trim() !== '');
+  return [`Your command ${how}${last === undefined ? '' : ` (“${last.trim()}”)`}.`];
+}
+
+/** Clocks that differ by less than this are not worth a remark. */
+const notableOffsetMs = 2000;
+
+function serverCautions(server: FollowedServer, events: readonly TimelineEvent[]): string[] {
+  const { facts, boots, unreadableEntries } = server;
+  const { name } = facts;
+  const cautions: string[] = [];
+  const contact = events.findLast(({ node, kind }) => node === name && kind.startsWith('contact-'));
+  if (contact?.kind === 'contact-lost')
+    cautions.push(
+      `${name} was still out of reach at the end, so its return and any failback were not measured.`,
+    );
+  if (boots.slice(0, -1).some(({ hasSurvived }) => !hasSurvived))
+    cautions.push(
+      `The journal of ${name} did not survive its reboot, so its last lines before that may be missing.`,
+    );
+  const offsetMs = boots.map(({ aheadMs }) => aheadMs).find((ms) => Math.abs(ms) > notableOffsetMs);
+  if (offsetMs !== undefined) {
+    const offset = `${Math.abs(offsetMs / 1000).toFixed(0)} s ${offsetMs > 0 ? 'ahead of' : 'behind'}`;
+    cautions.push(
+      `The clock of ${name} was ${offset} this computer's. The times in this report allow for that.`,
+    );
+  }
+  if (facts.manager === 'other')
+    cautions.push(`lab found neither Pacemaker, heartbeat nor keepalived running on ${name}.`);
+  if (!facts.isRoot)
+    cautions.push(`lab was not root on ${name}, so it could not see all of its state; add --sudo.`);
+  if (unreadableEntries > 0)
+    cautions.push(
+      `${counted(unreadableEntries, 'entry', 'entries')} in the journal of ${name} could not be read.`,
+    );
+  return cautions;
+}
+
+function unknownServerCautions(
+  servers: readonly FollowedServer[],
+  events: readonly TimelineEvent[],
+): string[] {
+  const followed = servers.map(({ facts }) => facts.name);
+  const mentioned = events.filter(({ kind }) => kind === 'peer-dead').flatMap(({ subject }) => subject ?? []);
+  return [...new Set(mentioned)]
+    .filter((name) => !followed.includes(name))
+    .map((name) => `The cluster lost ${name}, which was not named with --server.`);
+}
+
+/** Lists, once, what a run in a lab checks but this measurement could not. */
+export function notCheckedOf({ readers, servers, clients }: Observations): Measurement['notChecked'] {
+  const hasServers = servers.servers.length > 0;
+  const pair = lockPairOf(readers);
+  const connecting = clients
+    .filter(({ client }) => !isWriting(client))
+    .map(({ client }) => client.target.text);
+  return [
+    ...(connecting.length > 0
+      ? [{ what: `data at ${connecting.join(', ')}`, why: 'lab only connected' }]
+      : []),
+    ...(readers.size > 0 && 'whyNot' in pair ? [{ what: 'file locks', why: pair.whyNot }] : []),
+    ...(hasServers ? [] : [{ what: 'who took over, and why it took so long', why: 'that needs --server' }]),
+    {
+      what: 'the replicas, and whether two servers were active unseen',
+      why: "lab does not read the servers' disks",
+    },
+  ];
+}

@@ -1,0 +1,265 @@
+import { randomBytes } from 'node:crypto';
+import type { WriterData } from '../../probe.ts';
+import type { ClusterFacts, ServiceFacts } from '../../results/cluster/cluster-facts.ts';
+import { parseLog } from '../../results/events/log-lines.ts';
+import { notableLines } from '../../results/events/run-logs.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { measurementScenario, type Measurement, type SeenTakeover } from '../../results/measurement.ts';
+import { recordSchema, type ClientResult, type RunRecord, type Window } from '../../results/record.ts';
+import { clientResult, lockEvents, writerEvents } from '../../run/build-record.ts';
+import { round } from '../../run/journal.ts';
+import type { Settings } from '../../stack.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { idTime } from '../../util/ids/id-time.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
+import { isNfs, settingsOfMount, workloadOn } from '../clients/mounts.ts';
+import type { Client } from '../clients/prepare-client.ts';
+import { commonTimers, detectionMsOf } from '../servers/server-facts.ts';
+import { cautionsOf, notCheckedOf } from './cautions.ts';
+import type { Observations } from './observations.ts';
+import { describeTakeovers, takeoversSeen, tenuresOf, withAcceptingServers } from './takeovers.ts';
+import { measuredPeriod, outagesIn, windowsOf } from './windows.ts';
+
+/**
+ * Returns what was seen in a measurement, and the files to keep beside it. Nothing is explained or judged
+ * yet.
+ */
+export function recordOfMeasurement(seen: Observations): { facts: RunRecord; files: Map<string, string> } {
+  const { request, journal, servers, beganMs, locks, calls } = seen;
+  const data = seen.data.map((writer) => untilStop(writer, seen.stoppedMs));
+  const durationMs = round(journal.nowMs());
+  const reported = [
+    ...journal.events,
+    ...writerEvents(data, null),
+    ...lockEvents(locks),
+    ...unreadEvents(seen),
+  ]
+    .filter(({ atMs }) => atMs >= 0)
+    .sort((a, b) => a.atMs - b.atMs);
+  const tenures = tenuresOf(reported, beganMs, durationMs);
+  const events = withAcceptingServers(reported, tenures);
+  const acknowledgedMs = data.flatMap(({ samples }) =>
+    samples.flatMap(({ error, endMs }) => (error === null ? endMs : [])),
+  );
+  const takeovers = takeoversSeen(tenures, acknowledgedMs, beganMs);
+  const measured = measuredPeriod(data, round(beganMs), round(seen.stoppedMs));
+  const windows = data.length === 0 ? [] : windowsOf(data, measured, takeovers, request.maxStallSeconds);
+  const settings = settingsOf(seen);
+  const files = logFilesOf(seen);
+  const facts: RunRecord = {
+    ...identityOf(seen),
+    cluster: clusterFactsOf(seen, settings, events, outagesIn(data, measured)),
+    measurement: measurementOf(seen, takeovers, events),
+    verdict: 'unknown',
+    broken: data.length === 0 ? lostSentence(seen) : null,
+    durationMs,
+    settings,
+    stallSeconds: windows[0]?.stallSeconds ?? null,
+    clients: data.map((writer) => clientResultOf(writer, seen, windows)),
+    ...(calls.length > 0 && { applications: calls.filter(({ client }) => !seen.lost.has(client)) }),
+    windows,
+    tenures,
+    events,
+    logs: logLinesOf(seen, { events, durationMs }),
+    ...(servers.inspections.outages.length > 0 && { inspections: servers.inspections }),
+    clocks: clocksOf(seen),
+    versions: Object.fromEntries(servers.servers.map(({ facts: { name, versions } }) => [name, versions])),
+    locks,
+    files: [...files.keys()],
+  };
+  return { facts, files };
+}
+
+/** Returns the fields that name the run, and those that only a lab has. */
+function identityOf({ request, journal, clients }: Observations) {
+  const { name, targets } = request;
+  const [first] = clients.map(({ client }) => client);
+  const stack = name ?? first?.folder?.mount.source ?? first?.target.text ?? '';
+  const slug = (name ?? '')
+    .toLowerCase()
+    .match(/[a-z0-9]+/g)
+    ?.join('-')
+    .slice(0, 40);
+  const id = [idTime(journal.startedAt), measurementScenario, slug, randomBytes(2).toString('hex')];
+  return {
+    schema: recordSchema,
+    id: id.filter(Boolean).join('-'),
+    stack,
+    edition: 'current',
+    provider: 'none',
+    accelerator: 'real',
+    lab: null,
+    scenario: measurementScenario,
+    title: `measurement of ${targets.map(({ text }) => text).join(' and ')}`,
+    startedAt: journal.startedAt.toISOString(),
+    blow: null,
+    faults: [],
+    phases: [],
+    final: null,
+    checks: [],
+    host: { os: process.platform, node: process.version },
+    load: null,
+  } satisfies Partial<RunRecord>;
+}
+
+/** A writer goes on while its connection is broken. The others would seem to stall meanwhile. */
+function untilStop(writer: WriterData, stoppedMs: number): WriterData {
+  const samples = writer.samples.filter(({ startMs }) => startMs <= stoppedMs);
+  return { ...writer, samples, ledger: writer.ledger.filter(({ sequence }) => sequence < samples.length) };
+}
+
+function unreadEvents({ readBacks, stoppedMs }: Observations): TimelineEvent[] {
+  const atMs = round(stoppedMs);
+  return readBacks.unread.map((text) => ({
+    atMs,
+    uncertaintyMs: 0,
+    source: 'lab',
+    kind: 'replica-not-read',
+    text,
+  }));
+}
+
+function lostSentence({ lost }: Observations): string {
+  return [...lost].map(([client, why]) => `lab lost ${client}: ${why}`).join('; ');
+}
+
+const workloadOf = ({ folder }: Client): string =>
+  folder === undefined ? 'connect' : workloadOn(folder.mount);
+
+function clientResultOf(writer: WriterData, seen: Observations, windows: readonly Window[]): ClientResult {
+  const client = seen.clients.find((each) => each.client.name === writer.client)?.client;
+  return {
+    ...clientResult(writer, seen.readBacks, windows),
+    ...(client && { workload: workloadOf(client) }),
+  };
+}
+
+/** Returns the user's settings, and those of the cluster that lab could read. */
+function settingsOf({ request, clients, servers }: Observations): RunRecord['settings'] {
+  const ofMounts = clients.flatMap(({ client: { folder } }) =>
+    folder ? Object.entries(settingsOfMount(folder.mount)) : [],
+  );
+  const common = ofMounts.filter(([name, value]) =>
+    ofMounts.every(([other, its]) => other !== name || its === value),
+  );
+  const own = Object.entries(request.settings).map(
+    ([name, value]) => [name, typeof value === 'string' ? withoutSecrets(value) : value] as const,
+  );
+  return {
+    ...Object.fromEntries([...own, ...common]),
+    ...commonTimers(servers.servers.map(({ facts }) => facts)),
+  };
+}
+
+function clusterFactsOf(
+  seen: Observations,
+  settings: Settings,
+  events: readonly TimelineEvent[],
+  stalls: ReturnType<typeof outagesIn>,
+): ClusterFacts {
+  const servers = seen.servers.servers.map(({ facts }) => facts);
+  const clients = seen.clients.map(({ client }) => client);
+  const manager = servers.find((each) => each.manager !== 'other')?.manager ?? 'other';
+  const detectionMs = detectionMsOf(commonTimers(servers));
+  const evidence = { manager, knowsDetection: detectionMs !== null, settings, events, stalls };
+  const addresses = clients.flatMap(({ name, ownAddress }) =>
+    ownAddress === undefined ? [] : [[name, ownAddress] as const],
+  );
+  return {
+    manager,
+    detectionMs,
+    startupTimers: {},
+    services: servicesOf(clients),
+    clientAddresses: Object.fromEntries(addresses),
+    takeovers: describeTakeovers(
+      servers.map(({ name }) => name),
+      evidence,
+    ),
+  };
+}
+
+const nfsPort = 2049;
+
+function servicesOf(clients: readonly Client[]): ServiceFacts[] {
+  const groups = [...groupBy(clients, (client) => `${client.serviceAddress} ${workloadOf(client)}`).values()];
+  return groups.map((group) => {
+    const [first] = group;
+    const { target, folder, serviceAddress } = first;
+    const addresses = serviceAddress === undefined ? [] : [serviceAddress];
+    const portOfMount = folder !== undefined && isNfs(folder.mount) ? nfsPort : null;
+    return {
+      addresses,
+      port: target.kind === 'address' ? target.port : portOfMount,
+      protocol: workloadOf(first),
+      clients: group.map(({ name }) => name),
+      subjects: groups.length > 1 ? addresses : [],
+    };
+  });
+}
+
+function measurementOf(
+  seen: Observations,
+  takeovers: SeenTakeover[],
+  events: readonly TimelineEvent[],
+): Measurement {
+  const { request, clients, command, endedBy, leftovers, lost } = seen;
+  const targets = clients.map(({ client: { name, target, folder } }) => {
+    const { type = '', source = '', options = [] } = folder?.mount ?? {};
+    const whyLost = lost.get(name);
+    return {
+      target: target.text,
+      client: name,
+      ...(folder && { mount: { type, source, options: withoutSecrets(options.join(',')) } }),
+      ...(whyLost !== undefined && { whyLost }),
+    };
+  });
+  return {
+    name: request.name ?? null,
+    note: request.note ?? null,
+    targets,
+    servers: [...request.servers],
+    command,
+    endedBy,
+    takeovers,
+    cautions: cautionsOf(seen, events),
+    notChecked: notCheckedOf(seen),
+    leftovers,
+  };
+}
+
+function logFilesOf({ servers }: Observations): Map<string, string> {
+  const byServer = [...groupBy(servers.log.lines(), ({ node }) => node)];
+  return new Map(
+    byServer.map(([node, lines]) => [
+      `nodes/${node}/journal.log`,
+      lines.map(({ line }) => `${withoutSecrets(line)}\n`).join(''),
+    ]),
+  );
+}
+
+function logLinesOf(
+  { servers, journal }: Observations,
+  run: Pick<RunRecord, 'events' | 'durationMs'>,
+): TimelineEvent[] {
+  const lines = servers.log
+    .lines()
+    .flatMap(({ node, line, hostMs }) =>
+      parseLog(node, withoutSecrets(line)).map((each) => ({ ...each, atMs: hostMs - journal.runStartMs })),
+    );
+  return notableLines(run, lines, () => 0);
+}
+
+function clocksOf({ clients, servers, lost }: Observations): RunRecord['clocks'] {
+  const ofClients = clients
+    .filter(({ client }) => !lost.has(client.name))
+    .map(({ client }) => ({ node: client.name, clocks: [client.keeper.monotonicClock] }));
+  const ofServers = servers.servers.map(({ facts, boots }) => ({
+    node: facts.name,
+    clocks: boots.map(({ clock }) => clock),
+  }));
+  return [...ofClients, ...ofServers].map(({ node, clocks }) => ({
+    node,
+    readings: clocks.reduce((sum, { count }) => sum + count, 0),
+    uncertaintyMs: round(Math.max(0, ...clocks.map(({ uncertaintyMs = 0 }) => uncertaintyMs))),
+  }));
+}

@@ -1,0 +1,14 @@
+import type { EndReason, FaultCommand } from '../../results/measurement.ts';
+import type { Conclusion, Running } from '../conclude.ts';
+import type { MeasureRequest } from '../request.ts';
+
+/** Everything that lab has seen in a measurement. Its record is made of this. */
+export interface Observations
+  extends Conclusion, Pick<Running, 'journal' | 'clients' | 'readers' | 'servers'> {
+  request: MeasureRequest;
+  /** When the operator was told to begin, on the clock of the run. */
+  beganMs: number;
+  endedBy: EndReason;
+  command: FaultCommand | null;
+  leftovers: string[];
+}

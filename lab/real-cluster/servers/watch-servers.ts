@@ -1,0 +1,110 @@
+import type { RunningWriter } from '../../probe.ts';
+import type { Inspections } from '../../results/cluster/inspection.ts';
+import { watchCluster } from '../../run/cluster-watch.ts';
+import { inspectHealthy, inspectLab, type InspectedCluster } from '../../run/inspection/inspect-lab.ts';
+import type { Journal } from '../../run/journal.ts';
+import { watchForOutages, type OutageInspector } from '../../run/outage-inspector.ts';
+import { optionOf } from '../clients/mounts.ts';
+import type { Client } from '../clients/prepare-client.ts';
+import { followServer, type FollowedServer } from './follow-server.ts';
+import { monitorsOf, showsDrbd, type WatchedService } from './monitors.ts';
+import type { ServerFacts } from './server-facts.ts';
+import { newServerLog, type ServerLog } from './server-log.ts';
+import { serverMachine, type ServerAccess } from './server-machine.ts';
+
+/** Everything that lab sees of the servers. With no servers, it sees nothing, and asks nothing. */
+export interface ServerWatch {
+  readonly servers: readonly FollowedServer[];
+  readonly log: ServerLog;
+  readonly inspections: Inspections;
+  /** When the cluster last did something, on the clock of the run. */
+  readonly changedMs: number;
+  /** Inspects the healthy cluster, and begins to follow the servers. @throws HostError */
+  start(signal: AbortSignal): Promise<void>;
+  /** From now on, an outage that comes to rest is inspected. */
+  inspectOutages(writers: readonly RunningWriter[], signal: AbortSignal): void;
+  /** Inspects an outage that still lasts, and then no more. */
+  endInspections(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+export function serverWatch(
+  access: ServerAccess,
+  allFacts: readonly ServerFacts[],
+  clients: readonly Client[],
+  journal: Journal,
+): ServerWatch {
+  const servers: FollowedServer[] = [];
+  const log = newServerLog();
+  const names = allFacts.map(({ name }) => name);
+  const watch = watchCluster(journal, names, undefined);
+  const service = watchedService(allFacts, clients);
+  const cluster = inspectedCluster(access, allFacts, clients, service);
+  const serverNamed = (nameInLog: string): string =>
+    allFacts.find(({ namesInLogs }) => namesInLogs.includes(nameInLog.toLowerCase()))?.name ?? nameInLog;
+  let healthy: Awaited<ReturnType<typeof inspectHealthy>> | undefined;
+  let inspector: OutageInspector | undefined;
+
+  return {
+    servers,
+    log,
+    get inspections() {
+      return { healthy: healthy?.inspection ?? null, outages: inspector?.inspections ?? [] };
+    },
+    get changedMs() {
+      return watch.changedMs;
+    },
+    start: async (signal) => {
+      if (allFacts.length === 0) return;
+      healthy = await inspectHealthy(cluster, signal);
+      for (const facts of allFacts) {
+        const monitors = monitorsOf(facts, service);
+        servers.push(await followServer(facts, { access, journal, log, monitors, serverNamed }, signal));
+      }
+    },
+    inspectOutages: (writers, signal) => {
+      if (allFacts.length === 0) return;
+      const inspect = (down: string[], stopped: AbortSignal): ReturnType<typeof inspectLab> => {
+        // A client without a connection would answer much later, about another state.
+        const silent = clients.filter(({ keeper }) => !keeper.isAnswering).map(({ name }) => name);
+        return inspectLab(cluster, { skipped: [...down, ...silent], clocks: healthy?.clocks }, stopped);
+      };
+      inspector = watchForOutages({ watch, writers, inspect, signal });
+    },
+    endInspections: async () => {
+      await inspector?.beforeRepair();
+      await inspector?.stop();
+    },
+    stop: async () => {
+      await Promise.allSettled([inspector?.stop(), ...servers.map((server) => server.stop())]);
+    },
+  };
+}
+
+function watchedService(servers: readonly ServerFacts[], clients: readonly Client[]): WatchedService {
+  const versions = clients.flatMap(({ folder }) => (folder ? (optionOf(folder.mount, 'vers') ?? []) : []));
+  return {
+    addresses: [...new Set(clients.flatMap(({ serviceAddress }) => serviceAddress ?? []))],
+    hasNfs4: versions.some((version) => version.startsWith('4')),
+    hasDrbd: servers.some(showsDrbd),
+  };
+}
+
+function inspectedCluster(
+  access: ServerAccess,
+  servers: readonly ServerFacts[],
+  clients: readonly Client[],
+  { addresses }: WatchedService,
+): InspectedCluster {
+  const machines = [
+    ...servers.map((each) => serverMachine(access, each)),
+    ...clients.map(({ machine }) => machine),
+  ];
+  const nodes = servers.map(({ name }) => ({ name, role: 'server' as const }));
+  return {
+    lab: { machines, topology: { nodes } },
+    hasPacemaker: servers.some(({ manager }) => manager === 'pacemaker'),
+    serviceAddresses: addresses,
+    clientAddresses: clients.flatMap(({ ownAddress }) => ownAddress ?? []),
+  };
+}

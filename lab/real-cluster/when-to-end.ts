@@ -1,0 +1,51 @@
+import type { EndReason } from '../results/measurement.ts';
+
+/** What decides whether a measurement ends by itself. Times are on the clock of the run. */
+export interface Situation {
+  nowMs: number;
+  beganMs: number;
+  /** The length that the user has asked for. */
+  forMs: number | undefined;
+  /** Undefined if the user causes the fault by hand. */
+  command: { endedMs: number | undefined } | undefined;
+  /** Since when a client has been blocked; undefined if none is. */
+  blockedSinceMs: number | undefined;
+  /** When a client was last blocked or out of reach; undefined if none ever was. */
+  lastTroubleMs: number | undefined;
+  /** When the cluster last did something, as far as lab sees. */
+  clusterChangedMs: number;
+  maxStallMs: number | undefined;
+}
+
+export const longestMeasurementMs = 4 * 3_600_000;
+
+/** How long everything must have been quiet before a measurement with a command ends. */
+export const quietMs = {
+  afterOutage: 20_000,
+  /** A command may return long before its fault takes effect. */
+  withoutOutage: 60_000,
+  /** A command such as `ssh nfs1 reboot -f` may never return. */
+  whileCommandRuns: 120_000,
+};
+
+/** A measurement with a command gives up on blocked clients after this time, or after twice the limit. */
+export const longestBlockMs = 600_000;
+
+export function reasonToEnd(situation: Situation): EndReason | undefined {
+  const { nowMs, beganMs, forMs, command, blockedSinceMs, maxStallMs = 0 } = situation;
+  if (nowMs - beganMs >= (forMs ?? longestMeasurementMs)) return 'time';
+  if (forMs !== undefined || command === undefined) return undefined;
+  if (blockedSinceMs !== undefined)
+    return nowMs - blockedSinceMs >= Math.max(longestBlockMs, 2 * maxStallMs) ? 'blocked' : undefined;
+  return nowMs >= quietUntilMs(situation, command.endedMs) ? 'quiet' : undefined;
+}
+
+function quietUntilMs(
+  { lastTroubleMs, clusterChangedMs }: Situation,
+  commandEndedMs: number | undefined,
+): number {
+  const lastMs = Math.max(lastTroubleMs ?? 0, clusterChangedMs, commandEndedMs ?? 0);
+  if (commandEndedMs === undefined)
+    return lastTroubleMs === undefined ? Infinity : lastMs + quietMs.whileCommandRuns;
+  return lastMs + (lastTroubleMs === undefined ? quietMs.withoutOutage : quietMs.afterOutage);
+}

@@ -1,0 +1,50 @@
+import type { EndReason, FaultCommand } from '../../../lab/results/measurement.ts';
+import { maxStallIn, type RunRecord } from '../../../lab/results/record.ts';
+import { moment, roundSeconds } from '../../shared/figures.ts';
+import { h, type Content, type Html } from '../../shared/html.ts';
+import { table, wallTime } from '../../shared/page.ts';
+
+const endInWords: Readonly<Record<EndReason, string>> = {
+  enter: 'by the operator, with Enter',
+  interrupt: 'by the operator, with Ctrl-C',
+  time: 'when its time was up',
+  quiet: 'when nothing more happened after the command',
+  blocked: 'because the clients did not come back',
+  lost: 'because lab had lost all clients',
+};
+
+/**
+ * The record of a drill: what was measured, when, how the fault was caused, and by which limit it was judged.
+ */
+export function measurementSection(record: RunRecord): Html {
+  const { measurement, startedAt } = record;
+  if (measurement === undefined) return h``;
+  const { name, note, targets, servers, command, endedBy } = measurement;
+  const maxStall = maxStallIn(record);
+  const facts: [string, Content][] = [
+    ['Name', name],
+    ['Note', note],
+    ['Date', wallTime(startedAt)],
+    ['Fault', command === null ? 'caused by hand' : commandInWords(command)],
+    ['Limit for a stall', maxStall === undefined ? 'none' : roundSeconds(maxStall)],
+    ['Servers', servers.map(({ destination }) => destination).join(', ') || 'none were followed'],
+    ['Ended', endInWords[endedBy]],
+  ];
+  const targetRows = targets.map(({ client, target, mount }) => [
+    client,
+    target,
+    mount === undefined ? 'only connects' : `${mount.type} from ${mount.source}`,
+    mount?.options.replaceAll(',', ', ') ?? '',
+  ]);
+  const givenFacts = facts.filter(([, value]) => value !== null);
+  return h`<section aria-labelledby="measurement"><h2 id="measurement">What was measured</h2>
+${table('The measurement', ['What', 'Value'], givenFacts)}
+${table('Targets', ['Client', 'Target', 'File system', 'Options'], targetRows, { stacked: true })}</section>`;
+}
+
+function commandInWords({ text, startedMs, endedMs, status, output }: FaultCommand): Html {
+  const how = status === null ? 'by a signal' : `with status ${status}`;
+  const end = endedMs === null ? 'did not return' : `ended at ${moment(endedMs)} ${how}`;
+  const printed = output.length > 0 && h`<pre class="more" tabindex="0">${output.join('\n')}</pre>`;
+  return h`<code>${text}</code> began at ${moment(startedMs)}, and ${end}${printed}`;
+}

@@ -1,0 +1,35 @@
+import type { Measurement, SeenTakeover } from '../../lab/results/measurement.ts';
+import type { RunRecord } from '../../lab/results/record.ts';
+import { listed } from '../shared/figures.ts';
+
+/** Returns true for a measurement of a real cluster in which lab saw only the clients. */
+export const seesOnlyClients = ({ measurement }: Pick<RunRecord, 'measurement'>): boolean =>
+  measurement?.servers.length === 0;
+
+/** A summary names no more takeovers than this. */
+const maxTakeovers = 3;
+
+/** Says who took over in a measurement of a real cluster; empty for any other run. */
+export function takeoverSentence({ measurement, checks }: RunRecord): string {
+  if (measurement === undefined) return '';
+  if (checks.some(({ name, verdict }) => name === 'failover-seen' && verdict === 'unknown'))
+    return 'No client was interrupted and no takeover was seen, so lab cannot know whether a failover happened.';
+  const { takeovers, servers } = measurement;
+  if (servers.length === 0) return '';
+  if (takeovers.length === 0) return `lab saw no takeover on ${listed(servers.map(({ name }) => name))}.`;
+  const more = takeovers.length > maxTakeovers ? `; there were ${takeovers.length} takeovers in all` : '';
+  return `${takeovers.slice(0, maxTakeovers).map(takeoverInWords).join(', then ')}${more}.`;
+}
+
+const takeoverInWords = ({ from, to }: SeenTakeover): string =>
+  from === null ? `${to} took over` : `${to} took over from ${from}`;
+
+export function notCheckedSentence({ notChecked }: Measurement): string {
+  return `Not checked: ${notChecked.map(({ what, why }) => `${what} (${why})`).join('; ')}.`;
+}
+
+/** Returns what a reader of a measurement must know besides its figures. */
+export function measurementCaveats({ measurement }: Pick<RunRecord, 'measurement'>): string[] {
+  if (measurement === undefined) return [];
+  return [...measurement.cautions, notCheckedSentence(measurement), ...measurement.leftovers];
+}

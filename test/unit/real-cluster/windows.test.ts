@@ -1,0 +1,100 @@
+import { expect } from 'chai';
+import type { WriterData } from '../../../lab/probe.ts';
+import { takeoversSeen, tenuresOf } from '../../../lab/real-cluster/record/takeovers.ts';
+import { measuredPeriod, windowsOf } from '../../../lab/real-cluster/record/windows.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
+import type { SeenTakeover } from '../../../lab/results/measurement.ts';
+
+/** A client that writes every 100 ms for 100 s, except during these outages (in seconds). */
+function writer(client: string, ...outages: [number, number][]): WriterData {
+  const samples = Array.from({ length: 1000 }, (_, n) => 100 * n)
+    .filter((ms) => outages.every(([from, to]) => ms < 1000 * from || ms >= 1000 * to))
+    .map((ms) => ({ dueMs: ms, startMs: ms, endMs: ms, error: null }));
+  return { client, intervalMs: 100, samples, ledger: [], path: '' };
+}
+
+function windows(data: WriterData[], takeovers: SeenTakeover[] = []) {
+  return windowsOf(data, measuredPeriod(data, 2000, 100_400), takeovers, undefined).map(
+    ({ name, stalls }) => [name, ...stalls.map(({ seconds, open }) => (open ? `> ${seconds}` : seconds))],
+  );
+}
+
+describe('the windows of a measurement', () => {
+  it('are one without an outage, and a write in flight at the end is no stall', () => {
+    expect(windows([writer('a')])).to.deep.equal([['stall', 0]]);
+  });
+
+  it('are not called a failover unless one was seen, and give a hiccup none of its own', () => {
+    const data = [writer('a', [5, 7], [20, 32], [60, 70]), writer('b', [21, 35])];
+    expect(windows(data)).to.deep.equal([
+      ['stall', 12, 14],
+      ['stall 2', 10, 0],
+    ]);
+  });
+
+  it("have the names of a lab's windows if the servers took over", () => {
+    const takeovers = [
+      { from: 'x', to: 'y', atMs: 30_000 },
+      { from: 'y', to: 'x', atMs: 61_000 },
+    ];
+    expect(windows([writer('a', [20, 32], [60, 63])], takeovers)).to.deep.equal([
+      ['failover', 12],
+      ['failback', 3],
+    ]);
+  });
+
+  it('leave a stall open that lasts to the end', () => {
+    expect(windows([writer('a', [20, 200]), writer('b')])).to.deep.equal([['stall', '> 79.9', 0]]);
+  });
+
+  it('keep the longest outages apart, however many there are', () => {
+    const outages = Array.from({ length: 9 }, (_, n): [number, number] => [10 * n + 5, 10 * n + 11 + n / 10]);
+    expect(windows([writer('a', ...outages)]).map(([, seconds]) => seconds)).to.deep.equal([
+      6.3, 6.4, 6.5, 6.6, 6.7, 6.8,
+    ]);
+  });
+});
+
+describe('the takeovers of a measurement', () => {
+  const event = (seconds: number, node: string, kind: TimelineEvent['kind']): TimelineEvent => ({
+    atMs: 1000 * seconds,
+    uncertaintyMs: 0,
+    source: 'kernel',
+    node,
+    kind,
+    subject: kind.startsWith('contact') ? node : '192.0.2.100',
+    text: '',
+  });
+  const seen = (acknowledgedSeconds: number[], ...events: TimelineEvent[]) => {
+    const tenures = tenuresOf([event(0, 'x', 'address-added'), ...events], 2000, 100_000);
+    return takeoversSeen(
+      tenures,
+      acknowledgedSeconds.map((seconds) => 1000 * seconds),
+      2000,
+    );
+  };
+
+  it('follow the address from a server that has fallen silent', () => {
+    const events = [event(5, 'x', 'contact-lost'), event(15, 'y', 'address-added')];
+    expect(seen([1, 20], ...events)).to.deep.equal([{ from: 'x', to: 'y', atMs: 15_000 }]);
+  });
+
+  it('leave out an attempt that served nobody', () => {
+    const events = [
+      event(5, 'x', 'contact-lost'),
+      event(15, 'y', 'address-added'),
+      event(18, 'y', 'address-removed'),
+    ];
+    expect(seen([1], ...events)).to.deep.equal([]);
+  });
+
+  it('leave out a server that lab only reaches again', () => {
+    expect(seen([1, 20], event(5, 'x', 'contact-lost'), event(15, 'x', 'address-added'))).to.deep.equal([]);
+  });
+
+  it('ignore an address that two servers share on purpose', () => {
+    expect(
+      tenuresOf([event(0, 'x', 'address-added'), event(1, 'y', 'address-added')], 2000, 9000),
+    ).to.deep.equal([]);
+  });
+});
