@@ -43,7 +43,8 @@ function judgeClient(client: ClientResult): Judgement {
     );
     return failure(places.join('; ') + outdatedReplicasNote(client));
   }
-  const [lost, damaged] = [client.lost ?? 0, client.damaged ?? 0];
+  const lost = client.lost ?? 0;
+  const damaged = client.damaged ?? 0;
   if (lost + damaged > 0) return failure(`${lost} missing and ${damaged} damaged`);
   if (acknowledged === 0) return { verdict: 'unknown', message: `no write of ${name} was acknowledged` };
   const why = whyUnchecked(client);

@@ -15,7 +15,8 @@ export const stallWhenOwed: Check = {
   name: 'stall-when-owed',
   judge(record) {
     if (record.windows.length === 0) return { verdict: 'unknown', message: 'no stall was measured' };
-    const [limit, history] = [maxStallIn(record), historyOf(record)];
+    const limit = maxStallIn(record);
+    const history = historyOf(record);
     const endless = stallsOutside(record).find(({ open, window }) => open && window === null);
     if (limit === undefined && endless)
       return { verdict: 'unknown', message: `${endless.client} was still blocked when the writers stopped` };

@@ -110,7 +110,8 @@ export function shortName(host: string): string {
  * nas.east and nas.west, they are two machines.
  */
 export function isSameNode(one: string, other: string, lists: string[][] = []): boolean {
-  const [a, b] = [shortName(one), shortName(other)];
+  const a = shortName(one);
+  const b = shortName(other);
   if (lists.some((names) => names.includes(one) && names.includes(other))) return one === other;
   if (lists.some((names) => [a, b].every((name) => names.map(shortName).includes(name)))) return a === b;
   return a === b || a.startsWith(`${b}-`) || b.startsWith(`${a}-`);

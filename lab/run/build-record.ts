@@ -131,7 +131,8 @@ function logLinesOf(
 /** Returns the record of a run that never began. */
 export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | null): RunRecord {
   const startedAt = new Date();
-  const [twin, file] = [spec.stack.twin?.(spec.settings), scenarioFiles.get(scenario)];
+  const twin = spec.stack.twin?.(spec.settings);
+  const file = scenarioFiles.get(scenario);
   return {
     schema: recordSchema,
     id: runId(startedAt, spec, scenario),

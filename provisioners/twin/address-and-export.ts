@@ -73,7 +73,8 @@ function addAddress(configuration: Configuration, last: Resource, ip: string): v
     configuration.haresources = readHaresources(source);
     return;
   }
-  const [id, agent] = ['lab-address', 'ocf:heartbeat:IPaddr2'];
+  const id = 'lab-address';
+  const agent = 'ocf:heartbeat:IPaddr2';
   const params = [{ name: 'ip', value: ip, at }];
   cib.resources.push({ id, agent, type: 'IPaddr2', params, meta: [], operations: [], parents: [], at });
   for (const kind of ['colocation', 'order'] as const)

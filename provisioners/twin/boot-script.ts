@@ -12,7 +12,8 @@ export function bootScriptSteps(
   before: string,
 ): PlanStep[] {
   const nodes = [...commands.keys()];
-  const [script, unit] = [`/usr/local/lib/lab/${what}.sh`, `lab-${what}.service`];
+  const script = `/usr/local/lib/lab/${what}.sh`;
+  const unit = `lab-${what}.service`;
   return [
     ...[...commands].map(([node, lines]) => file([node], script, `${lines.join('\n')}\n`)),
     file(

@@ -195,7 +195,11 @@ function auditFacts(
   return {
     set: changed.map(({ name }) => `${name}=${String(values[name])}`),
     findings: findings.filter(stillApplies).map(({ id, file, line, message, remedy, about, set }) => ({
-      ...{ id, file, line, message, remedy },
+      id,
+      file,
+      line,
+      message,
+      remedy,
       ...(about && { about: aboutServers.includes(id) ? about.map(machineName) : about }),
       ...(set?.every(exists) && { set }),
     })),

@@ -36,12 +36,14 @@ export const untunableOptions =
   /^(?:ip|nic|cidr_netmask|device|directory|fstype|drbd_resource|clientspec|fsid|path|lun|\w*iqn|implementation|host_list|pcmk_host_\w+|datadir|pgdata|pgport|nfsd_args|volgrpname|vgname|promotable|dc-version|cluster-(?:name|infrastructure)|last-lrm-refresh|have-watchdog|devices|sbd_device)$/;
 
 export function tunablesOf(configuration: Configuration): Tunable[] {
+  const readersByManager = {
+    heartbeat: [heartbeatTunables],
+    keepalived: [keepalivedTunables],
+    pacemaker: [corosyncTunables, quorumDeviceTunables, pacemakerTunables, fencingTunables],
+  };
+  const readers = readersByManager[managerOf(configuration) ?? 'pacemaker'];
   const all = [
-    ...{
-      heartbeat: [heartbeatTunables],
-      keepalived: [keepalivedTunables],
-      pacemaker: [corosyncTunables, quorumDeviceTunables, pacemakerTunables, fencingTunables],
-    }[managerOf(configuration) ?? 'pacemaker'].flatMap((of) => of(configuration)),
+    ...readers.flatMap((read) => read(configuration)),
     ...(resourcesOf(configuration, 'nfs', 'export').length > 0 ? nfsTunables(configuration) : []),
     ...drbdTunables(configuration),
   ];

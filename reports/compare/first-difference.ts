@@ -24,9 +24,11 @@ export function firstDifferenceOf(a: RunRecord, b: RunRecord): 'identical' | Fir
   const mayBeSame = a.scenario === b.scenario || [a.scenario, b.scenario].includes(tryName);
   if (a.stack !== b.stack || !mayBeSame) return null;
   if (digestOf(a) === digestOf(b) && damageIn(a) === damageIn(b)) return 'identical';
-  const [eventsA, eventsB] = [observedIn(a), observedIn(b)];
+  const eventsA = observedIn(a);
+  const eventsB = observedIn(b);
   for (let i = 0; i < Math.max(eventsA.length, eventsB.length); i++) {
-    const [one, other] = [eventsA[i], eventsB[i]];
+    const one = eventsA[i];
+    const other = eventsB[i];
     if (one && other && eventKey(one) === eventKey(other)) continue;
     const times = [one, other].flatMap((each) => each?.atMs ?? []);
     const needsTime = textOf(one) === textOf(other);

@@ -109,12 +109,15 @@ function compareCell(
   versions: VersionsByDigest,
 ): CellComparison {
   const comparable = a.night.hostClass === b.night.hostClass;
-  const [runsA, runsB] = [runsOf(key, a), runsOf(key, b)];
-  const [judgedA, judgedB] = [runsA.filter(isJudged), runsB.filter(isJudged)];
+  const runsA = runsOf(key, a);
+  const runsB = runsOf(key, b);
+  const judgedA = runsA.filter(isJudged);
+  const judgedB = runsB.filter(isJudged);
   const stallIn = (name?: string) => pairOf(medianOf(judgedA, name), medianOf(judgedB, name), comparable);
   const stall = stallIn();
   const names = new Set([...judgedA, ...judgedB].flatMap(({ windows }) => windows.map(({ name }) => name)));
-  const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
+  const lastA = runsA.at(-1);
+  const lastB = runsB.at(-1);
   const [versionsA, versionsB] = [lastA, lastB].map((run) => run && versions.get(run.versionsDigest));
   const phases = phaseChanges(phaseMedians(judgedA), phaseMedians(judgedB), comparable);
   const largest = highest(phases, (each) => Math.abs((each.nowSeconds ?? 0) - (each.beforeSeconds ?? 0)));

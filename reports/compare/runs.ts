@@ -139,7 +139,8 @@ function sideOf(summary: RunSummary) {
   const { id: run, stack, edition, scenario, startedAt, hostClass, provider } = summary;
   const { broken, lock } = summary;
   const unlessUnchecked = (count: number | null) => (count === 0 && !wasReadBack(summary) ? null : count);
-  const [lost, damaged] = [unlessUnchecked(summary.lost), unlessUnchecked(summary.damaged)];
+  const lost = unlessUnchecked(summary.lost);
+  const damaged = unlessUnchecked(summary.damaged);
   const result = { verdict: shownVerdict(summary), broken, lost, damaged, lock };
   return { run, stack, edition, scenario, startedAt, hostClass, provider, ...result };
 }
@@ -168,7 +169,8 @@ function windowsOf(a: readonly Window[], b: readonly Window[], comparable: boole
 type Measured = { seconds: number | null; open: boolean } | undefined;
 
 export function pairOf(inA: Measured, inB: Measured, comparable: boolean): SecondsPair {
-  const [a, b] = [inA?.seconds ?? null, inB?.seconds ?? null];
+  const a = inA?.seconds ?? null;
+  const b = inB?.seconds ?? null;
   const open = { a: inA?.open ?? false, b: inB?.open ?? false };
   if (open.a || open.b) return { a, b, difference: null, open };
   const known = a !== null && b !== null && comparable;

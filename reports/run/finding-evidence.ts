@@ -32,7 +32,8 @@ export function factsOf(record: RunRecord) {
   const addresses = held('address');
   const moves = movesOf(addresses);
   const [sole] = faults.length === 1 ? faults : [];
-  const [fromMs, toMs] = [sole?.injectedMs ?? 0, sole?.healedMs ?? record.durationMs];
+  const fromMs = sole?.injectedMs ?? 0;
+  const toMs = sole?.healedMs ?? record.durationMs;
   const crashed = crashes.includes(sole?.name ?? '') ? sole?.node : undefined;
   const during = (...kinds: EventKind[]) => all(...kinds).filter(({ atMs }) => atMs > fromMs && atMs < toMs);
   return {

@@ -60,7 +60,8 @@ export function lengthOf(outage: Outage, record: RunRecord): string {
 }
 
 export function stallSentences(record: RunRecord): string[] {
-  const [outages, main] = [outagesOf(record), mainOutage(record)];
+  const outages = outagesOf(record);
+  const main = mainOutage(record);
   if (main === undefined) {
     if (record.clients.every(({ acknowledged }) => acknowledged === 0)) return ['No write was acknowledged.'];
     if (worstOf(record.windows) === undefined) return ['No stall was measured.'];

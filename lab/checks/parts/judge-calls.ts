@@ -1,7 +1,14 @@
 import { combineJudgements, type Judgement } from '../../check.ts';
-import { callInWords, longestGapMs, type Application } from '../../results/clients/applications.ts';
+import {
+  callInWords,
+  longestGapMs,
+  type Application,
+  type FailedCall,
+} from '../../results/clients/applications.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { count, counted } from '../../util/text/counted.ts';
+
+type Failure = FailedCall & { client: string };
 
 /**
  * Judges the calls of an application on all clients. The message lists the problems, the longest stall, then
@@ -13,44 +20,77 @@ export function judgeCalls(
   { windows }: RunRecord,
   { mayFail, problems, extraFacts }: { mayFail: boolean; problems: Judgement[]; extraFacts: string[] },
 ): Judgement {
-  // `isBack` says whether the application was working again at the end of the run.
   const [worst] = applications.toSorted((a, b) => longestGapMs(b) - longestGapMs(a));
-  if (worst === undefined || applications.every(({ isBack }) => isBack === undefined))
+  const ranToTheEnd = applications.some(({ isBack }) => isBack !== undefined);
+  if (worst === undefined || !ranToTheEnd)
     return { verdict: 'unknown', message: `${who} did not run to the end` };
-  const errors = applications.flatMap(({ samples }) => samples.error);
-  const failed = errors.filter((error) => error !== null).length;
-  const failures = applications
-    .flatMap(({ client, failures: own }) => own.map((each) => ({ client, ...each })))
-    .sort((a, b) => a.atMs - b.atMs);
-  const flood = failures.find(({ error }) => error === 'FLOOD'); // The program printed too much output.
-  const quoted = (each: (typeof failures)[number]): string =>
-    `call ${each.call} on ${each.client} ${callInWords(each)}`;
-  const notRecovered = applications.filter(
-    ({ isBack, failures: own }) => isBack === false && own.at(-1)?.error !== 'FLOOD',
-  );
-  const stallSeconds = longestGapMs(worst) / 1000;
-  const limit = maxStallIn({ windows }) ?? Infinity;
-  const isOverLimit = stallSeconds - worst.samples.intervalMs / 1000 > limit;
-  const firstFailure = failures.find(({ error }) => error !== 'FLOOD');
-  const parts = [...problems];
+  const flood = failuresOf(applications).find(isFlood);
+  const parts: Judgement[] = [];
   if (flood) parts.push({ verdict: 'unknown', message: `${who} could not be measured: ${quoted(flood)}` });
-  for (const { client, unfinished } of notRecovered) {
-    const lastCall = unfinished ? `: call ${unfinished.call} ${callInWords(unfinished)}` : '';
-    parts.push({ verdict: 'fail', message: `${who} did not recover on ${client}${lastCall}` });
+  parts.push(...judgeRecovery(who, applications));
+  parts.push(...judgeFailures(who, applications, mayFail));
+  if (flood === undefined) {
+    const subject = parts.length === 0 ? who : 'it';
+    parts.push(judgeStall(subject, worst, applications, maxStallIn({ windows }) ?? Infinity));
   }
-  if (firstFailure)
-    parts.push({
-      verdict: mayFail ? 'pass' : 'fail',
-      message: `${who} failed in ${count(failed)} of ${counted(errors.length, 'call')}; ${failed > 1 ? 'first, ' : ''}${quoted(firstFailure)}`,
+  const judgements = [...problems, ...parts];
+  const messages = [...judgements.map(({ message }) => message), ...extraFacts];
+  return { ...combineJudgements(judgements), message: messages.join('; ') };
+}
+
+/** Returns the failed calls of all clients, the earliest first. */
+function failuresOf(applications: readonly Application[]): Failure[] {
+  return applications
+    .flatMap(({ client, failures }) => failures.map((each) => ({ client, ...each })))
+    .sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Returns true if the call was stopped because it printed too much output. */
+function isFlood(call: FailedCall | undefined): boolean {
+  return call?.error === 'FLOOD';
+}
+
+function quoted(failure: Failure): string {
+  return `call ${failure.call} on ${failure.client} ${callInWords(failure)}`;
+}
+
+function countCalls(applications: readonly Application[]): { total: number; failed: number } {
+  const errors = applications.flatMap(({ samples }) => samples.error);
+  return { total: errors.length, failed: errors.filter((error) => error !== null).length };
+}
+
+function judgeRecovery(who: string, applications: readonly Application[]): Judgement[] {
+  return applications
+    .filter(({ isBack, failures }) => isBack === false && !isFlood(failures.at(-1)))
+    .map(({ client, unfinished }) => {
+      const lastCall = unfinished ? `: call ${unfinished.call} ${callInWords(unfinished)}` : '';
+      return { verdict: 'fail', message: `${who} did not recover on ${client}${lastCall}` };
     });
-  if (flood === undefined)
-    parts.push({
-      verdict: isOverLimit ? 'fail' : 'pass',
-      message:
-        `${parts.length === problems.length ? who : 'it'} went ${worst.isBack === false || worst.unfinished ? 'at least' : 'up to'} ` +
-        `${stallSeconds.toFixed(1)} s without a success (${worst.client}${isOverLimit ? `; the limit is ${limit} s` : ''})` +
-        (failed === 0 ? `, and none of ${counted(errors.length, 'call')} failed` : ''),
-    });
-  const messages = [...parts.map(({ message }) => message), ...extraFacts];
-  return { ...combineJudgements(parts), message: messages.join('; ') };
+}
+
+function judgeFailures(who: string, applications: readonly Application[], mayFail: boolean): Judgement[] {
+  const first = failuresOf(applications).find((each) => !isFlood(each));
+  if (first === undefined) return [];
+  const { total, failed } = countCalls(applications);
+  const example = failed > 1 ? `first, ${quoted(first)}` : quoted(first);
+  const message = `${who} failed in ${count(failed)} of ${counted(total, 'call')}; ${example}`;
+  return [{ verdict: mayFail ? 'pass' : 'fail', message }];
+}
+
+/** Judges the longest time without a successful call, which the application `worst` had. */
+function judgeStall(
+  subject: string,
+  worst: Application,
+  applications: readonly Application[],
+  limitSeconds: number,
+): Judgement {
+  const seconds = longestGapMs(worst) / 1000;
+  const isOverLimit = seconds - worst.samples.intervalMs / 1000 > limitSeconds;
+  const verdict = isOverLimit ? 'fail' : 'pass';
+  const bound = worst.isBack === false || worst.unfinished ? 'at least' : 'up to';
+  const detail = isOverLimit ? `${worst.client}; the limit is ${limitSeconds} s` : worst.client;
+  const stall = `${subject} went ${bound} ${seconds.toFixed(1)} s without a success (${detail})`;
+  const { total, failed } = countCalls(applications);
+  if (failed > 0) return { verdict, message: stall };
+  return { verdict, message: `${stall}, and none of ${counted(total, 'call')} failed` };
 }

@@ -88,7 +88,8 @@ function symptom(
 ): Claim[] {
   const { server } = span;
   const inside = timesMs.filter((ms) => ms >= span.fromMs && ms <= span.toMs).sort((a, b) => a - b);
-  const [firstMs = 0, lastMs = 0] = [inside[0], inside.at(-1)];
+  const firstMs = inside[0] ?? 0;
+  const lastMs = inside.at(-1) ?? 0;
   if (lastMs - firstMs < longWaitMs) return [];
   const fromMs = firstMs - span.fromMs < longWaitMs ? span.fromMs : firstMs;
   const toMs = span.toMs - lastMs < longWaitMs ? span.toMs : lastMs;

@@ -229,7 +229,8 @@ export const sbdWithoutMajority: Rule = (configuration) => {
 };
 
 export const watchdogShorterThanQdeviceTimeout: Rule = (configuration) => {
-  const [sbd, device] = [sbdOf(configuration), quorumDeviceOf(configuration)];
+  const sbd = sbdOf(configuration);
+  const device = quorumDeviceOf(configuration);
   const seconds = secondsOf(sbd?.watchdog?.value ?? String(defaultWatchdogSeconds));
   if (sbd === undefined || device === undefined || 1000 * seconds >= device.syncMs) return [];
   const hasSbdFile = configuration.sbd.length > 0;

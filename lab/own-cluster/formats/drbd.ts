@@ -78,7 +78,8 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     // Report the error of the version that parsed further, because the files were probably written for that
     // version.
     const indexOf = ({ at }: Line): number => lines.findIndex((each) => placeText(each.at) === placeText(at));
-    const [older, newer] = [answer['8.4'].refusal, answer['9'].refusal];
+    const older = answer['8.4'].refusal;
+    const newer = answer['9'].refusal;
     const { text, at } = indexOf(newer) > indexOf(older) ? newer : older;
     throw unreadable(
       at,

@@ -76,7 +76,8 @@ function drbdSecrets(sources: Source[]): Option[] {
   const resources = new Map<string, typeof words>();
   let section = common;
   for (const [n, word] of words.entries()) {
-    const [before, opens] = [words[n - 1]?.value, words[n + 1]?.value === '{'];
+    const before = words[n - 1]?.value;
+    const opens = words[n + 1]?.value === '{';
     if (before === 'shared-secret') section.push(word);
     else if (before === 'resource' && opens) resources.set(word.value, (section = []));
     else if (word.value === 'common' && opens) section = common;

@@ -69,7 +69,8 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
     throw new InfrastructureError(`the output from ${destination} is incomplete or damaged`, 'try again');
   // The Map removes duplicates, because a file may be included twice.
   return [...new Map(parts.map(({ path, text }) => [path, text]))].map(([path, original]) => {
-    const [text, lines] = [withoutSecrets(original), original.split('\n')];
+    const text = withoutSecrets(original);
+    const lines = original.split('\n');
     const replaced = text.split('\n').flatMap((line, n) => (line === lines[n] ? [] : n + 1));
     return { path, text, original, replaced };
   });

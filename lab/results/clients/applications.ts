@@ -88,9 +88,8 @@ export function throughputOf(
     const doneMs = endMs[n] ?? 0;
     return doneMs > period.startMs && doneMs <= period.endMs && error[n] === null && ms > (dueMs[n] ?? 0) - 1;
   });
-  const [calls, ms] = isSteady
-    ? [starts.length - 1, (starts.at(-1) ?? 0) - (starts[0] ?? 0)]
-    : [starts.length, period.endMs - period.startMs];
+  const calls = isSteady ? starts.length - 1 : starts.length;
+  const ms = isSteady ? (starts.at(-1) ?? 0) - (starts[0] ?? 0) : period.endMs - period.startMs;
   return ms > 0 ? (1000 * bytes * calls) / ms : undefined;
 }
 

@@ -113,7 +113,8 @@ function linkOf(line: string): string[] {
  */
 export function firewallRules(lines: readonly string[]): string[] {
   const rules: string[] = [];
-  let [family, chain] = ['', ''];
+  let family = '';
+  let chain = '';
   for (const line of tidied(lines)) {
     const base = /^type \w+ hook (\w+) .*policy (\w+);/.exec(line);
     if (line.startsWith('table ')) family = /^table (?!ip |inet )(\w+ )/.exec(line)?.[1] ?? '';

@@ -169,7 +169,8 @@ function commandsToRun(lab: Lab, stack: Stack, settings: Settings): RepeatedComm
       LAB_PORT: 'port' in workload ? workload.port : tcpPort,
       ...(writesToMount(workload) && { LAB_DIRECTORY: workload.directory }),
     };
-    const [command, load] = [settings['client.command'], writesToMount(workload) && loadOf(settings, lab)];
+    const command = settings['client.command'];
+    const load = writesToMount(workload) && loadOf(settings, lab);
     const intervalMs = Number(settings['client.intervalMs'] ?? applicationDefaults.intervalMs);
     return [
       ...(command === undefined ? [] : [{ kind: 'own' as const, command: String(command), intervalMs }]),

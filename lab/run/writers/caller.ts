@@ -83,7 +83,9 @@ export async function startCaller(lab: WriterMachines, job: RepeatedCommand, run
     return data.ledger.map(({ sequence }) => sequence);
   };
   return Object.assign(counters, {
-    ...{ job, result, writer },
+    job,
+    result,
+    writer,
     isInCall: () => pending !== undefined,
     hurry: () => {
       writer.writeToStdin('\n');

@@ -20,7 +20,8 @@ interface ClientFile {
  */
 export async function readClientFiles(settings: Settings, cwd: string): Promise<ClientFile[]> {
   const files: ClientFile[] = [];
-  let [entries, bytes] = [0, 0];
+  let entries = 0;
+  let bytes = 0;
   const read = async (from: string, path: string): Promise<void> => {
     const throwUnreadable = (error: NodeJS.ErrnoException): never => {
       throw new UsageError(

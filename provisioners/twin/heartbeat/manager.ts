@@ -27,7 +27,8 @@ export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeles
     );
     const lines = parseLog(node, log ?? '');
     const isFinal = lines.at(-1)?.text.endsWith('standby [foreign]') === true;
-    const [first, last] = [lines.find(({ text }) => text.includes('Giving up')), lines.at(isFinal ? -2 : -1)];
+    const first = lines.find(({ text }) => text.includes('Giving up'));
+    const last = lines.at(isFinal ? -2 : -1);
     if (last?.text.includes('Giving up') !== true || (!isFinal && last.atMs - (first?.atMs ?? 0) < 30_000))
       return undefined;
     const failed = group.find(({ id }) => last.text.endsWith(` ${id}`));

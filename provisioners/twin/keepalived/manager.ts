@@ -94,7 +94,8 @@ function modelOf(layout: Layout, settings: Settings): Manager {
       ? !isOn(String(settings['nopreempt']))
       : valueOf(options, 'state') === 'MASTER';
   const failsBack = preempts && outranksPeerOnReturn(layout);
-  const [start, stop] = ['systemctl start keepalived', 'systemctl stop keepalived'];
+  const start = 'systemctl start keepalived';
+  const stop = 'systemctl stop keepalived';
   const stopBriefly = `${stop}; sleep ${2 * deadSeconds}; ${start}`;
   const peerOf = (node: string): string => layout.nodes.find((each) => each !== node) ?? node;
   const revive = (node: string): OperatorCommand =>

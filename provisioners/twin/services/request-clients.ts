@@ -113,7 +113,8 @@ const program = '/usr/local/lib/lab/record-server.pl';
 export function recordClientSetup(layout: Layout, clients: Client[], mountPoint: string): ClientSetup {
   const { serviceType, networks, address, addCaveat } = layout;
   const { protocol, resource, number } = serviceType;
-  const [port, uploads] = [firstPort + number, `/lab${number}`];
+  const port = firstPort + number;
+  const uploads = `/lab${number}`;
   const folder = posix.join(mountPoint, recordsFolder);
   const isManaged = protocol === 'records' && resource !== undefined;
   addCaveat(

@@ -29,7 +29,8 @@ export function networkSentences(window: Window, { events }: RunRecord): string[
     };
     return Object.entries(sentences).flatMap(([kind, sentence]) => {
       const all = during.filter((each) => each.kind === kind && [each.node, each.subject].includes(client));
-      const [first, last] = [all[0], all.at(-1)];
+      const first = all[0];
+      const last = all.at(-1);
       return first === undefined || last === undefined ? [] : sentence({ all, first, last });
     });
   });

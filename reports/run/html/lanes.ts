@@ -59,7 +59,8 @@ export function serverLanes(record: RunRecord, endMs: number): Content {
     for (const [name, server] of Object.entries(state.servers)) {
       // Draw nothing for a server before its first DRBD event, because its role is not known yet.
       if (Object.keys(server.replicas).length === 0) continue;
-      const [text, row] = [stateInWords(server), rows.get(name) ?? []];
+      const text = stateInWords(server);
+      const row = rows.get(name) ?? [];
       const last = row.at(-1);
       if (last?.text === text) last.toMs = toMs;
       else row.push({ fromMs, toMs, text, className: classOf(server) });

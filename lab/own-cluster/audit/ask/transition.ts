@@ -60,7 +60,8 @@ export function startWithoutPacemaker(configuration: Configuration): Transition 
   const lastActionOnNode = new Map<string, string>();
   return resourceLinesOf(configuration).flatMap(({ node, resources }, line) =>
     resources.map(({ id: resource }, n) => {
-      const [id, before] = [`${line}.${n}`, lastActionOnNode.get(node)];
+      const id = `${line}.${n}`;
+      const before = lastActionOnNode.get(node);
       lastActionOnNode.set(node, id);
       return { id, resource, operation: 'start', node, after: before === undefined ? [] : [before] };
     }),

@@ -22,7 +22,8 @@ export function storageNeedsOf(configuration: Configuration): Map<Resource, Need
   const usedGroups = all.flatMap((each) => activatorsOf(configuration, deviceOf(each)));
   const unusedDisks = unnamedStorageOf(configuration).filter((each) => kindOf(each) === 'drbd');
   const needs = (resource: Resource): Need[] => {
-    const [kind, device] = [kindOf(resource), deviceOf(resource)];
+    const kind = kindOf(resource);
+    const device = deviceOf(resource);
     if (kind === 'drbd' || kind === 'fence' || isPromotable(resource)) return [];
     if (isInPlainClone(resource) && device === undefined) return [];
     const paths = [
