@@ -22,6 +22,7 @@ import { changesOf, type Change } from './changes.ts';
 import { commandToTry } from './command-to-try.ts';
 import { differenceLines, inspectionViewsOf } from './differences.ts';
 import { headingOf, isFromSteps } from './heading.ts';
+import { loadLines } from './load.ts';
 import { remediesOf, remedyLines } from './remedies.ts';
 import { excerptLines } from './excerpts.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
@@ -65,9 +66,10 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
   const differences =
     inspection === undefined || isNeedless ? [] : differenceLines(inspection, screen, maxDifferences);
   const surprises = story === undefined ? missedPredictionLines(record, screen) : [];
+  const load = loadLines(record, screen);
   const heightWithBlankLine = ({ length }: string[]): number => (length === 0 ? 0 : length + 1);
   const roomBeside = (head: string[]): number =>
-    screenLines - sum([head, differences, advice, surprises].map(heightWithBlankLine));
+    screenLines - sum([head, load, differences, advice, surprises].map(heightWithBlankLine));
   // The story says more than the messages of checks that failed in consequence, so they give way to it.
   const fullHead = headLines(record, screen, true);
   const head =
@@ -84,11 +86,12 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
   const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
   while (story === undefined && record.verdict !== 'pass' && isCrowded())
     middle.splice(failedStallCheck(record) ? 0 : -1, 1);
-  if (record.measurement === undefined) return paragraphs([head, ...middle, differences, surprises, advice]);
+  if (record.measurement === undefined)
+    return paragraphs([head, ...middle, load, differences, surprises, advice]);
   // A measurement cannot simply be repeated, so its table is always shown, however long the report gets.
   const details = story === undefined ? stallLines(record, screen) : renderStory(story, screenLines, screen);
   const caveats = measurementCaveats(record).flatMap((sentence) => wrap(sentence, width));
-  return paragraphs([fullHead, clientLines(record, screen), details, differences, advice, caveats]);
+  return paragraphs([fullHead, clientLines(record, screen), details, load, differences, advice, caveats]);
 }
 
 /**

@@ -25,6 +25,7 @@ import { sumByName } from '../../lab/util/statistics.ts';
 import { loopSentences, steppedInSentence } from './repair-sentences.ts';
 import { storiesOf } from './story.ts';
 import { harmSentences, sentence, twoActiveSeconds } from './harm-sentences.ts';
+import { loadSentences } from './load.ts';
 import {
   isOverLimit,
   failedStallCheck,
@@ -53,7 +54,7 @@ export function countVerdicts(records: readonly Judged[]): Record<Verdict, numbe
  * test setup broke.
  */
 export function verdictSentence(record: RunRecord): string {
-  return verdictSentences(record).join(' ');
+  return [...verdictSentences(record), ...loadSentences(record)].join(' ');
 }
 
 export function verdictSentences(record: RunRecord): string[] {

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { digestOf } from '../../lab/results/digest.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
+import { loadSentences } from '../../reports/run/load.ts';
 import { lab } from '../e2e/rig.ts';
 import { onShared, shortCut, undisturbedRuns } from './shared-cluster.ts';
 
@@ -39,8 +40,9 @@ describe("a client of one's own, under load", () => {
     expect(own?.message).to.match(
       /^client\.verify on sv01 ended with status 1: "wrong sum"; your client failed in 1 of \d+ calls; call 2 on sv02 ended with status 7: "planted"; /,
     );
-    expect(load?.message).to.match(
-      /\d KiB\/s before, .* afterwards; writing when the first fault was injected: sv01, sv02$/,
+    expect(load?.verdict).to.equal('pass');
+    expect(loadSentences(record).join(' ')).to.match(
+      /\d KiB\/s before, .* afterwards\. The load was writing on sv01 and sv02 when/,
     );
     expect(digestOf(await run())).to.equal(digestOf(record));
   });

@@ -7,6 +7,7 @@ import { count, counted } from '../../../lab/util/text/counted.ts';
 import { groupBy } from '../../../lab/util/group-by.ts';
 import { errorList } from '../verdict.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
+import { midWriteSentence, throughputsOf } from '../load.ts';
 import { stallIn } from '../stall-sentences.ts';
 import { collapsible, relativeUrl, table, valueTable, verdictBadge } from '../../shared/page.ts';
 
@@ -52,10 +53,22 @@ export function clientSection(record: RunRecord): Html {
   ]);
   return h`<section aria-labelledby="clients"><h2 id="clients">Clients</h2>
 ${table('Clients', ['Client', ...stallHeads, 'Writes', 'Acknowledged', 'Lost', 'Damaged', 'Errors'], rows, { numeric })}
-${failedWritesTable(record)}
+${loadTable(record)}${failedWritesTable(record)}
 <h3>Read back afterwards</h3>
 ${readBacks.length === 0 ? h`<p class="note">Nothing was read back.</p>` : readBackTable(readBacks)}
 ${lockOutcome(record)}</section>`;
+}
+
+function loadTable(record: RunRecord): Html {
+  const throughputs = throughputsOf(record);
+  const sentence = midWriteSentence(record);
+  if (throughputs.length === 0 && sentence === '') return h``;
+  const head = ['Load', ...throughputs.map(({ heading }) => heading)];
+  const row = ['Total KiB/s', ...throughputs.map(({ kibPerSecond }) => count(kibPerSecond))];
+  const numeric = throughputs.map((_, i) => i + 1);
+  return h`<h3>Load</h3>
+${throughputs.length > 0 && table('Throughput of the load', head, [row], { numeric })}
+${sentence !== '' && h`<p>${sentence}</p>`}`;
 }
 
 function readBackTable(rows: Content[][]): Html {
