@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./nightly.schema.json
 #
 # Settings of `lab nightly`. Copy this file to nightly.yaml in the folder in which you run lab, and remove what you do not
-# need: every key is optional. docs/nightly.md explains more.
+# need: every key is optional. docs/nightly-reference.md explains more.
 
 # Clusters to test: names, or mappings with settings. Default: all stacks.
 stacks:

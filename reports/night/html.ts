@@ -29,7 +29,7 @@ ${gapSection(view)}
 ${cellSection(view)}
 ${factSection(view)}
 </main>
-<footer class="note"><p>Night ${night.id}. docs/nightly.md explains this page.</p></footer>`;
+<footer class="note"><p>Night ${night.id}. docs/nightly-reference.md explains this page.</p></footer>`;
   return renderPage(`${verdictWords[judgement.verdict].word}: ${night.id}`, body, { ownStyle: nightStyle });
 }
 
