@@ -76,6 +76,14 @@ describe('a scenario of the user’s own', function () {
     expect(calls).to.include('inject reset nfs01').and.include('heal reset nfs01');
   });
 
+  it('lets DRBD end the outage in the example, and claims no shortest stall', async () => {
+    const scenario = await scenarioFrom(example, '/');
+    const { stage, calls } = fakeStage();
+    await scenario.run(stage);
+    const window = calls.find((call) => call.startsWith('window boot'));
+    expect(window).to.contain('minOutageMs=0').and.contain('outageEnds=replication-lost');
+  });
+
   it('may import from the earlier path of a folder', () =>
     inFolder(async (folder) => {
       const file = join(folder, 'mine.ts');
