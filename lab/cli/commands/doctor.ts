@@ -1,4 +1,6 @@
 import { exitCode, InterruptedError, messageOf } from '../../util/errors.ts';
+import { hostArch } from '../../machines/host/architecture.ts';
+import type { ProviderChoice } from '../../machines/host/candidates.ts';
 import { capacityOf, kvmDevice, neededMemoryMib } from '../../machines/host/capacity.ts';
 import { diagnose, type Diagnosis } from '../../machines/host/diagnose.ts';
 import { kernelOfCachedImage, type Findings } from '../../machines/host/findings.ts';
@@ -12,15 +14,18 @@ import { machineFolder } from '../../providers/virtualbox/diagnose.ts';
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { lacksCompiler } from '../../providers/qemu/virtual-time/plugin.ts';
 import { labsHome } from '../../run/lab-folder.ts';
+import { named } from '../../util/input/did-you-mean.ts';
 import type { Progress } from '../../util/progress.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
+import { askedProvider } from '../labs/config.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { layoutOf, painter, printColoured, printJson, table } from '../output.ts';
-import { stacks } from '../registry.ts';
+import { providers, stacks } from '../registry.ts';
 import { withProgress } from '../terminal/progress.ts';
 
 export const examples: Examples = [
   ['lab doctor', 'check this host'],
+  ['lab doctor --provider libvirt', 'check that this provider can run here'],
   ['lab doctor --fix', 'install what is missing, then check'],
 ];
 
@@ -32,6 +37,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('--fix', 'install missing packages (as root on Debian and Ubuntu; otherwise print the command)')
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
+      const asked = askedProvider(options, context.env, {});
+      if (asked !== undefined) named('provider', asked.name, providers); // Refuses an unknown name.
       const findings = await withProgress(context, options, async (progress) => {
         const { env, signal } = context;
         const host = thisHost(env);
@@ -43,13 +50,17 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         const wanted = [...requirements, ...compiler].map((each) => ({ ...each, who: 'everyone' as const }));
         if (options.fix === true && process.platform === 'linux')
           await ensureHostPackages({ host, env, folder: cacheFolder(env), progress, signal, wanted });
-        return await progress.step('check this host', (inner) => inspectHost(context, inner));
+        return await progress.step('check this host', (inner) => inspectHost(context, inner, asked?.name));
       });
-      const diagnosis = diagnose(findings);
+      const diagnosis = diagnose(findings, hostArch(), asked);
       const { rows, ready, provider, pace } = diagnosis;
       if (options.json === true)
         printJson(context, { ready, provider, pace, accelerator: findings.accelerator, rows });
-      else printColoured(context, renderDiagnosis(findings, diagnosis, layoutOf(context, options).colour));
+      else
+        printColoured(
+          context,
+          renderDiagnosis(findings, diagnosis, asked, layoutOf(context, options).colour),
+        );
       if (!ready) context.exitWith(exitCode.unavailable);
     });
 }
@@ -57,6 +68,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 export async function inspectHost(
   { env, cwd, signal }: Pick<CliContext, 'env' | 'cwd'> & { signal?: AbortSignal },
   progress: Progress,
+  askedName?: string,
 ): Promise<Findings> {
   const host = thisHost(env);
   const cache = cacheFolder(env);
@@ -64,7 +76,7 @@ export async function inspectHost(
   const nodes = stacks[0]?.topology('current').nodes ?? [];
   const [found, candidates, kvm] = await Promise.all([
     findRequirements(host),
-    vagrantCandidates(env),
+    vagrantCandidates(env, askedName),
     kvmDevice(),
   ]);
   const isInstalled = (name: string): boolean =>
@@ -122,6 +134,7 @@ async function testAccelerator(
 function renderDiagnosis(
   { host, sandboxRefusal: refusal }: Findings,
   diagnosis: Diagnosis,
+  asked: ProviderChoice | undefined,
   hasColour: boolean,
 ): string {
   const paint = painter(hasColour);
@@ -143,9 +156,21 @@ function renderDiagnosis(
     ...coloured,
     ...(fixes.length === 0 ? [] : ['', 'To fix:', ...fixes]),
     '',
-    diagnosis.ready
-      ? `Clusters can run here, with provider ${diagnosis.provider.name} (${diagnosis.provider.why}).\n${diagnosis.pace}`
-      : `Clusters cannot run here yet. Fix what is missing${diagnosis.installable.length > 0 ? ", or run 'lab doctor --fix'" : ''}.`,
+    conclusionOf(diagnosis, asked),
     ...(refusal === undefined ? [] : ["'lab audit' and twins cannot run here until namespaces are allowed."]),
   ].join('\n');
+}
+
+function conclusionOf(
+  { ready, provider, pace, installable }: Diagnosis,
+  asked: ProviderChoice | undefined,
+): string {
+  const withProvider = `with provider ${provider.name} (${provider.why})`;
+  if (ready) return `Clusters can run here, ${withProvider}.\n${pace}`;
+  const problem =
+    asked === undefined ? 'Clusters cannot run here yet.' : `Clusters cannot run here ${withProvider}.`;
+  // --fix installs only what the provider qemu needs.
+  const canFix = installable.length > 0 && (asked === undefined || asked.name === 'qemu');
+  const advice = canFix ? "Fix what is missing, or run 'lab doctor --fix'." : 'Fix what is missing.';
+  return `${problem} ${advice}`;
 }

@@ -21,11 +21,11 @@ export interface Diagnosed {
 
 export interface Diagnosis {
   rows: Diagnosed[];
-  /** Whether labs can run, with one provider or another. */
+  /** Whether labs can run: with the provider that the user asked for, or else with any provider. */
   ready: boolean;
   /** Missing requirements that a package manager can install. */
   installable: Requirement[];
-  /** The default provider on this host. */
+  /** The provider that the user asked for, or else the default on this host. */
   provider: ProviderChoice;
   /** Rough start-up times, as a sentence. */
   pace: string;
@@ -33,18 +33,22 @@ export interface Diagnosis {
 
 const isMissing = ({ verdict }: Diagnosed): boolean => verdict === 'missing';
 
-export function diagnose(findings: Findings, arch: string = hostArch()): Diagnosis {
+/** @param asked the provider that the user chose; no other provider then makes the host ready */
+export function diagnose(findings: Findings, arch: string = hostArch(), asked?: ProviderChoice): Diagnosis {
   const canRunQemu = findings.host.platform === 'linux' && arch === 'x64';
-  const diagnosis = canRunQemu ? diagnoseQemuHost(findings, arch) : diagnoseVagrantOnlyHost(findings, arch);
+  const diagnosis = canRunQemu
+    ? diagnoseQemuHost(findings, arch, asked)
+    : diagnoseVagrantOnlyHost(findings, arch, asked);
   if (findings.machineFolder === undefined) return diagnosis;
   const disk = machineFolderRow(findings.machineFolder);
   if (isMissing(disk) && diagnosis.provider.name !== 'virtualbox') disk.verdict = 'note';
   return { ...diagnosis, rows: [...diagnosis.rows, disk], ready: diagnosis.ready && !isMissing(disk) };
 }
 
-function diagnoseQemuHost(findings: Findings, arch: string): Diagnosis {
+function diagnoseQemuHost(findings: Findings, arch: string, asked: ProviderChoice | undefined): Diagnosis {
+  const { candidates } = findings;
   const capacity = capacityRows(findings);
-  const rows = [
+  const qemuRows = [
     row('Node.js', findings.nodeVersion, 'ok'),
     ...findings.requirements.map((each) => requirementRow(each, findings)),
     namespaceRow(findings),
@@ -52,21 +56,25 @@ function diagnoseQemuHost(findings: Findings, arch: string): Diagnosis {
     kvmRow(findings),
     acceleratorRow(findings),
     virtualTimeRow(findings),
-    ...findings.candidates.map(candidateRow),
   ];
-  const usable = findings.candidates.find((candidate) => candidate.usable);
-  const best = bestProvider(findings.candidates, 'linux', arch);
-  const needsFlag = rows.some(isMissing) && best.name === 'qemu' && usable !== undefined;
+  const usable = candidates.find((candidate) => candidate.usable);
+  const needsQemu = asked === undefined ? usable === undefined : asked.name === 'qemu';
+  const rows = [
+    ...qemuRows.map((each): Diagnosed =>
+      isMissing(each) && !needsQemu && !capacity.includes(each) ? { ...each, verdict: 'note' } : each,
+    ),
+    ...candidates.map((each) => (each.name === asked?.name ? neededCandidateRow(each) : candidateRow(each))),
+  ];
+  const best = bestProvider(candidates, 'linux', arch);
+  const needsFlag = qemuRows.some(isMissing) && best.name === 'qemu' && usable !== undefined;
+  const suggested = needsFlag
+    ? { name: usable.name, why: `pass --provider ${usable.name} the first time` }
+    : best;
   return {
-    rows: [
-      ...rows.map((each): Diagnosed =>
-        isMissing(each) && usable && !capacity.includes(each) ? { ...each, verdict: 'note' } : each,
-      ),
-      ...sandboxRows(findings),
-    ],
-    ready: !(usable === undefined ? rows : capacity).some(isMissing),
+    rows: [...rows, ...sandboxRows(findings)],
+    ready: !rows.some(isMissing),
     installable: findings.requirements.filter(isUnusable).map((each) => each.requirement),
-    provider: needsFlag ? { name: usable.name, why: `pass --provider ${usable.name} the first time` } : best,
+    provider: asked ?? suggested,
     pace: startupTimeText(findings),
   };
 }
@@ -75,33 +83,41 @@ function diagnoseQemuHost(findings: Findings, arch: string): Diagnosis {
  * Diagnoses a host on which the provider `qemu` cannot run. Only the Vagrant providers count; on macOS and
  * Windows, only VirtualBox.
  */
-function diagnoseVagrantOnlyHost(findings: Findings, arch: string): Diagnosis {
+function diagnoseVagrantOnlyHost(
+  findings: Findings,
+  arch: string,
+  asked: ProviderChoice | undefined,
+): Diagnosis {
   const { candidates, host, nodeVersion } = findings;
   // On macOS, free memory leaves out the caches, so it says little about what is available.
   const capacity = capacityRows(findings).filter(
     ({ what }) => what !== 'memory' || host.platform !== 'darwin',
   );
   const possible = candidates.filter(({ name }) => name === 'virtualbox' || host.platform === 'linux');
-  const ready = possible.some(({ usable }) => usable);
+  const wanted = possible.filter(({ name }) => asked === undefined || name === asked.name);
+  const ready = wanted.some(({ usable }) => usable);
+  const lacksLinux = asked?.name === 'libvirt' && host.platform !== 'linux';
   const linux = host.platform === 'win32' && arch === 'x64' ? 'WSL 2' : 'Linux on x86-64';
   return {
     rows: [
       row('Node.js', nodeVersion, 'ok'),
-      ...possible.map((each): Diagnosed => ({
-        ...candidateRow(each),
-        ...(ready ? {} : { verdict: 'missing' }),
-      })),
+      ...possible.map((each) =>
+        !ready && wanted.includes(each) ? neededCandidateRow(each) : candidateRow(each),
+      ),
+      ...(lacksLinux
+        ? [row('provider libvirt', 'needs Linux', 'missing', '', 'use --provider virtualbox')]
+        : []),
       ...capacity,
       row(
         'provider qemu',
         'needs Linux on x86-64',
-        'note',
+        asked?.name === 'qemu' ? 'missing' : 'note',
         `for virtual time, replays and hunts, run lab in ${linux}`,
       ),
     ],
     ready: ready && !capacity.some(isMissing),
     installable: [],
-    provider: bestProvider(candidates, host.platform, arch),
+    provider: asked ?? bestProvider(candidates, host.platform, arch),
     pace: 'The first start downloads about 600 MB from Debian and builds a Vagrant box. Later clusters are cloned from that box.',
   };
 }
@@ -206,6 +222,12 @@ function candidateRow({ name, usable, found, why, hint, further = [], warning }:
   if (usable) return row(what, seen, 'ok');
   const reasons = [why, ...further.map((each) => each.why), warning?.why].filter(Boolean);
   return row(what, seen, 'note', reasons.join('; '), [hint, ...further.map((each) => each.hint)].join('; '));
+}
+
+/** Returns the row of a provider without which no cluster can run. */
+function neededCandidateRow(candidate: Candidate): Diagnosed {
+  const diagnosed = candidateRow(candidate);
+  return candidate.usable ? diagnosed : { ...diagnosed, verdict: 'missing' };
 }
 
 function acceleratorRow({ accelerator }: Findings): Diagnosed {

@@ -52,6 +52,41 @@ function without(name: string): Findings {
   };
 }
 
+describe('the diagnosis for a provider that the user asked for', () => {
+  const asked = (name: string) => ({ name, why: 'from --provider' });
+  const withVirtualbox = (findings: Findings): Findings => ({
+    ...findings,
+    candidates: findings.candidates.map((each) => ({ ...each, usable: each.name === 'virtualbox' })),
+  });
+  const missingIn = ({ rows }: { rows: Diagnosed[] }): string[] =>
+    rows.filter(({ verdict }) => verdict === 'missing').map(({ what }) => what);
+
+  it('is not ready if only other providers work', () => {
+    const diagnosis = diagnose(withVirtualbox(healthy), 'x64', asked('libvirt'));
+    expect(diagnosis).to.deep.include({ ready: false, provider: asked('libvirt') });
+    expect(missingIn(diagnosis)).to.deep.equal(['libvirt with Vagrant']);
+  });
+
+  it('needs the programs of QEMU only for the provider qemu', () => {
+    const findings = withVirtualbox(without('qemu-system-x86_64'));
+    const forQemu = diagnose(findings, 'x64', asked('qemu'));
+    expect(forQemu.ready).to.equal(false);
+    expect(missingIn(forQemu)).to.deep.equal(['qemu-system-x86_64']);
+    const forVirtualbox = diagnose(findings, 'x64', asked('virtualbox'));
+    expect(forVirtualbox).to.deep.include({ ready: true, provider: asked('virtualbox') });
+  });
+
+  it('is not ready if the provider needs another operating system', () => {
+    const mac = withVirtualbox({ ...healthy, host: { ...healthy.host, platform: 'darwin' } });
+    expect(diagnose(mac, 'x64', asked('virtualbox')).ready).to.equal(true);
+    for (const name of ['qemu', 'libvirt']) {
+      const diagnosis = diagnose(mac, 'x64', asked(name));
+      expect(diagnosis.ready).to.equal(false);
+      expect(missingIn(diagnosis)).to.deep.equal([`provider ${name}`]);
+    }
+  });
+});
+
 describe('the diagnosis of a host', () => {
   it('is ready when everything is there, even without Vagrant', () => {
     const diagnosis = diagnose(healthy);
