@@ -252,7 +252,7 @@ const table = {
   },
   unexplained: {
     label: 'unexplained time',
-    endsWhen: 'lab can tell again what the clients are waiting for',
+    endsWhen: 'lab can tell again what the client is waiting for',
     colour: 8,
     ends: [],
   },

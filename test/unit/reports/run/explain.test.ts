@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { phases } from '../../../../lab/results/phases.ts';
 import type { Prediction, RunRecord, Window } from '../../../../lab/results/record.ts';
 import { explain } from '../../../../reports/run/explain.ts';
 import { budgetSentences } from '../../../../reports/run/explain/budget.ts';
@@ -205,5 +206,12 @@ describe('a stall and its prediction', () => {
     expect(isSurprising(window)).to.equal(false);
     const short = { ...predicted, band: { fromSeconds: 5, toSeconds: 10 } };
     expect(standingOf({ ...window, prediction: short })).to.equal('above the band');
+  });
+});
+
+describe('the end of a phase', () => {
+  it('speaks of one client, so that an explanation can insert its name', () => {
+    const ends = Object.values(phases).map(({ endsWhen }) => endsWhen);
+    expect(ends.filter((text) => text.includes('the clients'))).to.deep.equal([]);
   });
 });
