@@ -25,10 +25,10 @@ async function runToEnd(
   { timeoutMs = 60_000, signal, input, allowFailure = false }: ExecOptions,
 ): Promise<ExecResult> {
   if (signal?.aborted === true) throw new InterruptedError();
-  const output: string[] = [];
+  const output = lineCollector();
   const complaints: string[] = [];
   const job = keeper.start(command, {
-    onLine: (line) => void output.push(`${line}\n`),
+    onLine: output.add,
     onComplaint: (line) => void complaints.push(`${line}\n`),
   });
   if (typeof input === 'string' && input !== '') job.write(input);
@@ -45,7 +45,28 @@ async function runToEnd(
   });
   if (keeper.whyLost !== undefined) throw new InfrastructureError(`lab has lost ${name}: ${keeper.whyLost}`);
   if (status === null) throw new TimeoutError(`a command on ${name}`, timeoutMs, 'no answer');
-  const result = { stdout: output.join(''), stderr: complaints.join(''), status };
+  const result = { stdout: output.text(), stderr: complaints.join(''), status };
   if (status !== 0 && !allowFailure) throw new CommandError(name, command, status, result.stderr);
   return result;
+}
+
+const linesPerBlock = 500;
+
+/** Joins lines as they come. A read-back has so many that keeping each by itself would double the memory. */
+function lineCollector(): { add: (line: string) => void; text: () => string } {
+  const blocks: Buffer[] = [];
+  let lines: string[] = [];
+  const closeBlock = (): void => {
+    blocks.push(Buffer.from(lines.map((line) => `${line}\n`).join('')));
+    lines = [];
+  };
+  return {
+    add: (line) => {
+      if (lines.push(line) === linesPerBlock) closeBlock();
+    },
+    text: () => {
+      closeBlock();
+      return Buffer.concat(blocks.splice(0)).toString();
+    },
+  };
 }

@@ -11,9 +11,8 @@ export const recordBytes = 128;
 
 const sequenceDigits = 10;
 const examplesKept = 10;
-const headerPattern = 'lab1 (?<client>[a-z][a-z0-9-]{0,30}) (?<sequence>\\d{10}) ';
-const header = new RegExp(`^${headerPattern}`);
-const beforeEachHeader = new RegExp(`(?=${headerPattern.replaceAll(/\?<\w+>/g, '?:')})`);
+/** The beginning of a record, with its client and its sequence number. */
+const header = /lab1 ([a-z][a-z0-9-]{0,30}) (\d{10}) /g;
 
 interface FoundRecord {
   client: string;
@@ -56,14 +55,16 @@ export function formatRecord(client: string, sequence: number): string {
  * one, even without a newline between them. Text that is not a record is skipped.
  */
 export function parseRecords(text: string): FoundRecord[] {
-  return text.split(beforeEachHeader).flatMap((piece) => {
-    const groups = header.exec(piece)?.groups;
-    const client = groups?.['client'];
-    if (client === undefined) return [];
-    const sequence = Number(groups?.['sequence']);
-    const intact = piece.startsWith(formatRecord(client, sequence));
-    return [{ client, sequence, crc: intact ? crcOf(payloadOf(client, sequence)) : null }];
-  });
+  return [...recordsIn(text)];
+}
+
+/** Yields one record at a time, because a long measurement has hundreds of thousands. */
+function* recordsIn(text: string): Generator<FoundRecord> {
+  for (const { 1: client = '', 2: digits, index } of text.matchAll(header)) {
+    const sequence = Number(digits);
+    const intact = text.startsWith(formatRecord(client, sequence), index);
+    yield { client, sequence, crc: intact ? crcOf(payloadOf(client, sequence)) : null };
+  }
 }
 
 type Written = Pick<WriterData, 'client' | 'ledger'>; // `ledger` lists the client's acknowledged writes.
@@ -107,7 +108,7 @@ function compare(
 ): { records: number; lost: number[]; damaged: number[] } {
   const intact = new Map<number, string>();
   const seen = new Set<number>();
-  for (const record of parseRecords(text)) {
+  for (const record of recordsIn(text)) {
     if (record.client !== client) continue;
     seen.add(record.sequence);
     if (record.crc !== null) intact.set(record.sequence, record.crc);
