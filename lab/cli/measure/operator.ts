@@ -9,7 +9,9 @@ import { withoutSecrets } from '../../util/text/secrets.ts';
 import { formatDuration } from '../../util/time/duration.ts';
 import { printNote } from '../output.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { withProgress, type CommandProgress } from '../terminal/progress.ts';
+import { styleOf, withProgress, type CommandProgress } from '../terminal/progress.ts';
+
+const cursorUp = '\u001b[1A';
 
 /** Connects a measurement with the terminal: what it shows, and what Enter and Ctrl-C do. */
 export async function withOperator<T>(
@@ -23,7 +25,10 @@ export async function withOperator<T>(
   const end = withResolvers<'enter' | 'interrupt'>();
   const over = withResolvers<undefined>();
   const onInput = (chunk: Buffer | string): void => {
-    if (/[\r\n]/.test(chunk.toString())) end.resolve('enter');
+    if (!/[\r\n]/.test(chunk.toString())) return;
+    // The terminal has echoed the line break, and the next redraw would begin a line too low.
+    if (context.stdin.isTTY === true && styleOf(context, options) === 'live') context.stderr.write(cursorUp);
+    end.resolve('enter');
   };
   const stopListening = (): void => {
     context.stdin.off('data', onInput).pause();
@@ -67,8 +72,11 @@ export async function withOperator<T>(
   });
 }
 
+const exactDuration = (seconds: number): string =>
+  seconds % 60 === 0 ? formatDuration(seconds) : `${seconds} s`;
+
 function promptOf({ command, forMs }: MeasureRequest): string {
-  const after = forMs === undefined ? '' : `, or wait for ${formatDuration(forMs / 1000)}`;
+  const after = forMs === undefined ? '' : `, or wait for ${exactDuration(forMs / 1000)}`;
   if (command.length === 0) return `All clients work. Cause the failover now. To end, press Enter${after}.`;
   const text = printable(withoutSecrets(commandText(command)));
   return `All clients work. lab now runs: ${text}`;
