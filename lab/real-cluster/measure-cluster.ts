@@ -3,7 +3,7 @@ import { untilAllWrite, untilOnSchedule } from '../run/writers.ts';
 import { awaitAll } from '../util/concurrent.ts';
 import { lockPairOf } from './clients/lock-pair.ts';
 import { findReaders } from './clients/find-readers.ts';
-import { isWriting, prepareClient, type Client } from './clients/prepare-client.ts';
+import { isWriting, type Client } from './clients/prepare-client.ts';
 import { visitClient, type Visit } from './clients/visit.ts';
 import {
   intervalMsOf,
@@ -75,9 +75,7 @@ async function prepare(request: MeasureRequest, visits: Visit[], signal: AbortSi
       return visit;
     }),
   );
-  const clients = await awaitAll(
-    inOrder.map(({ target, keeper, folderName }) => prepareClient(target, keeper, folderName, signal)),
-  );
+  const clients = await awaitAll(inOrder.map((visit) => visit.prepare(signal)));
   return { clients, readers: await findReaders(clients.filter(isWriting), signal), serverFacts };
 }
 

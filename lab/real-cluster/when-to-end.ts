@@ -26,6 +26,7 @@ export const quietMs = {
   withoutOutage: 60_000,
   /** A command such as `ssh nfs1 reboot -f` may never return. */
   whileCommandRuns: 120_000,
+  whileCommandHasNoEffect: 600_000,
 };
 
 /** A measurement with a command gives up on blocked clients after this time, or after twice the limit. */
@@ -40,12 +41,10 @@ export function reasonToEnd(situation: Situation): EndReason | undefined {
   return nowMs >= quietUntilMs(situation, command.endedMs) ? 'quiet' : undefined;
 }
 
-function quietUntilMs(
-  { lastTroubleMs, clusterChangedMs }: Situation,
-  commandEndedMs: number | undefined,
-): number {
-  const lastMs = Math.max(lastTroubleMs ?? 0, clusterChangedMs, commandEndedMs ?? 0);
-  if (commandEndedMs === undefined)
-    return lastTroubleMs === undefined ? Infinity : lastMs + quietMs.whileCommandRuns;
-  return lastMs + (lastTroubleMs === undefined ? quietMs.withoutOutage : quietMs.afterOutage);
+function quietUntilMs(situation: Situation, commandEndedMs: number | undefined): number {
+  const { beganMs, lastTroubleMs, clusterChangedMs } = situation;
+  const lastMs = Math.max(beganMs, lastTroubleMs ?? 0, clusterChangedMs, commandEndedMs ?? 0);
+  const hadOutage = lastTroubleMs !== undefined;
+  if (commandEndedMs !== undefined) return lastMs + (hadOutage ? quietMs.afterOutage : quietMs.withoutOutage);
+  return lastMs + (hadOutage ? quietMs.whileCommandRuns : quietMs.whileCommandHasNoEffect);
 }

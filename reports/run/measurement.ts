@@ -1,6 +1,6 @@
 import type { Measurement, SeenTakeover } from '../../lab/results/measurement.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { listed } from '../shared/figures.ts';
+import { capitalised, listed } from '../shared/figures.ts';
 
 /** Returns true for a measurement of a real cluster in which lab saw only the clients. */
 export const seesOnlyClients = ({ measurement }: Pick<RunRecord, 'measurement'>): boolean =>
@@ -12,8 +12,8 @@ const maxTakeovers = 3;
 /** Says who took over in a measurement of a real cluster; empty for any other run. */
 export function takeoverSentence({ measurement, checks }: RunRecord): string {
   if (measurement === undefined) return '';
-  if (checks.some(({ name, verdict }) => name === 'failover-seen' && verdict === 'unknown'))
-    return 'No client was interrupted and no takeover was seen, so lab cannot know whether a failover happened.';
+  const doubt = checks.find(({ name, verdict }) => name === 'failover-seen' && verdict === 'unknown');
+  if (doubt !== undefined) return `${capitalised(doubt.message)}.`;
   const { takeovers, servers } = measurement;
   if (servers.length === 0) return '';
   if (takeovers.length === 0) return `lab saw no takeover on ${listed(servers.map(({ name }) => name))}.`;

@@ -5,7 +5,6 @@ import { withResolvers } from '../../util/concurrent.ts';
 import { InterruptedError } from '../../util/errors.ts';
 import { counted } from '../../util/text/counted.ts';
 import { printable } from '../../util/text/printable.ts';
-import { withoutSecrets } from '../../util/text/secrets.ts';
 import { formatDuration } from '../../util/time/duration.ts';
 import { printNote } from '../output.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
@@ -24,8 +23,10 @@ export async function withOperator<T>(
   const skip = new AbortController();
   const end = withResolvers<'enter' | 'interrupt'>();
   const over = withResolvers<undefined>();
+  let hasBegun = false;
   const onInput = (chunk: Buffer | string): void => {
-    if (!/[\r\n]/.test(chunk.toString())) return;
+    // An impatient Enter during the preparation must not cut the operator's command short.
+    if (!hasBegun || !/[\r\n]/.test(chunk.toString())) return;
     // The terminal has echoed the line break, and the next redraw would begin a line too low.
     if (context.stdin.isTTY === true && styleOf(context, options) === 'live') context.stderr.write(cursorUp);
     end.resolve('enter');
@@ -37,6 +38,7 @@ export async function withOperator<T>(
   context.onNextInterrupt?.(() => {
     abandon.abort(new InterruptedError());
   });
+  context.stdin.on('data', onInput).on('error', () => undefined);
   const skipOnNextInterrupt = (): void => {
     context.onNextInterrupt?.(() => {
       skip.abort(new InterruptedError());
@@ -52,7 +54,7 @@ export async function withOperator<T>(
         if (isPromptNeeded) printNote(context, promptOf(request));
         progress.announce(promptOf(request));
         void progress.step('measure', () => over.promise);
-        context.stdin.on('data', onInput).on('error', () => undefined);
+        hasBegun = true;
         context.onNextInterrupt?.(() => {
           end.resolve('interrupt');
           skipOnNextInterrupt();
@@ -78,7 +80,7 @@ const exactDuration = (seconds: number): string =>
 function promptOf({ command, forMs }: MeasureRequest): string {
   const after = forMs === undefined ? '' : `, or wait for ${exactDuration(forMs / 1000)}`;
   if (command.length === 0) return `All clients work. Cause the failover now. To end, press Enter${after}.`;
-  const text = printable(withoutSecrets(commandText(command)));
+  const text = printable(commandText(command));
   return `All clients work. lab now runs: ${text}`;
 }
 

@@ -55,8 +55,8 @@ export function clientWaits(stall: Stall): Claim[] {
  */
 function isBeyondRetries({ atMs, unobserved }: ServiceBack, connectedMs: number, stall: Stall): boolean {
   if (stall.measurement === undefined) return false;
-  const waitMs = connectedMs - atMs;
-  if (unobserved === undefined) return waitMs > longWaitMs;
+  const isAfterTakeover = unobserved !== undefined;
+  if (!isAfterTakeover) return true;
   const timeoMs =
     stall.service?.protocol === 'nfs-append' ? 100 * (timeoOf(stall.settings) ?? defaultTimeo) : 0;
   return connectedMs - stall.startMs > Math.max(2 * (atMs - stall.startMs), timeoMs) + longWaitMs;

@@ -39,7 +39,8 @@ export interface Link {
 const clockEveryMs = 1000;
 /** A new connection reads the clock this many times without a pause. */
 const firstReadings = 8;
-const answersWithinMs = 3000;
+/** A machine that has been silent for this long does not count as answering. */
+export const answersWithinMs = 3000;
 /** A connection that has been silent for this long is given up. */
 const silenceLimitMs = 10_000;
 const loginLimitMs = 60_000;

@@ -3,6 +3,7 @@
 #
 # It reads numbered commands from the relay, and ignores those that it has already carried out:
 #
+#     <number> ping
 #     <number> start <job> <command in hex>
 #     <number> write <job> <input in hex>
 #     <number> stop <job> <seconds>      closes the job's input, and kills the job after that time
@@ -166,7 +167,8 @@ sub keep {
     my $readable = wait_for_input($listener);
     tend_jobs($readable);
     $heard = seconds() if tend_relay($readable, $listener);
-    begin_end($offline_seconds) if seconds() - $heard > $offline_seconds;
+    # Before its first command, the keeper has no results that lab could come back for.
+    begin_end($offline_seconds) if seconds() - $heard > ($last_number ? $offline_seconds : 15);
   }
   File::Path::remove_tree($folder, { error => \my $errors });
   add_result('ended') unless -e $folder;

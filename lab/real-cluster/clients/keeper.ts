@@ -7,7 +7,7 @@ import { printable } from '../../util/text/printable.ts';
 import { formatDuration } from '../../util/time/duration.ts';
 import { hostClock } from '../../util/time/lab-clock.ts';
 import type { Access, ChannelEnd } from '../access/channel.ts';
-import { openLink, type Dialogue } from '../access/link.ts';
+import { answersWithinMs, openLink, type Dialogue } from '../access/link.ts';
 import { startFailure } from '../access/unreachable.ts';
 
 /** Runs jobs on a client, and keeps their output through a broken connection. keeper.pl has the protocol. */
@@ -45,6 +45,8 @@ interface Job extends JobListeners {
 /** If a reading of the client's clock is off by more than this, one of the two clocks has stood still. */
 const clockJumpMs = 1000;
 
+const pingEveryMs = 1000;
+
 const toHex = (text: string): string => Buffer.from(text).toString('hex');
 const fromHex = (hex = ''): string => Buffer.from(hex, 'hex').toString();
 
@@ -67,6 +69,7 @@ export async function startKeeper(
   const places = { folder: '', workingFolder: '' };
   const counts = { results: 0, commands: 0 };
   let whyLost: string | undefined;
+  let lastResultMs = hostClock.nowMs();
   let send: (line: string) => void = () => undefined;
 
   const giveUp = (why: string): void => {
@@ -84,6 +87,7 @@ export async function startKeeper(
   };
   const takeResult = (line: string, hostMs: number): void => {
     counts.results += 1;
+    lastResultMs = hostMs;
     const [, kind, id = '', rest = ''] = /^(\w+) ?(\S*) ?(.*)$/s.exec(line) ?? [];
     const job = jobs.get(id);
     if (kind === 'done') unconfirmed.delete(Number(id));
@@ -117,20 +121,23 @@ export async function startKeeper(
   send = (line) => {
     link.send(line);
   };
+  lastResultMs = hostClock.nowMs();
+  const silentMs = (): number => hostClock.nowMs() - lastResultMs;
+  // The relay answers for the clock, so only a command shows that the keeper itself is alive.
   const watchdog = setInterval(() => {
-    if (hostClock.nowMs() - link.heardMs > 1000 * offlineSeconds)
-      giveUp(`it did not answer for ${formatDuration(offlineSeconds)}`);
-  }, 1000);
+    if (silentMs() > 1000 * offlineSeconds) giveUp(`it did not answer for ${formatDuration(offlineSeconds)}`);
+    else if (unconfirmed.size === 0) command('ping');
+  }, pingEveryMs);
 
   return {
     ...places,
     monotonicClock,
     stuckPids,
     get isAnswering() {
-      return whyLost === undefined && link.isAnswering;
+      return whyLost === undefined && link.isAnswering && silentMs() < answersWithinMs;
     },
     get silentMs() {
-      return hostClock.nowMs() - link.heardMs;
+      return silentMs();
     },
     get whyLost() {
       return whyLost;

@@ -1,5 +1,6 @@
 import type { FileAppend, Settings } from '../../stack.ts';
 import { failoverOptionsOf } from '../../results/clients/mount-options.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 
 /** A line of /proc/self/mountinfo (proc(5)). */
 export interface Mount {
@@ -23,7 +24,13 @@ export function parseMount(line: string): Mount | undefined {
     /^(?:\S+ ){4}(\S+) .*? - (\S+) (\S*) (\S*)$/.exec(line) ?? [];
   if (escapedPoint === undefined || type === undefined) return undefined;
   const point = unescaped(escapedPoint);
-  return { point, escapedPoint, type, source: unescaped(source ?? ''), options: options?.split(',') ?? [] };
+  return {
+    point,
+    escapedPoint,
+    type,
+    source: withoutSecrets(unescaped(source ?? '')),
+    options: options?.split(',') ?? [],
+  };
 }
 
 /** Returns the mount that has a path. A later mount hides an earlier one at the same place. */

@@ -26,6 +26,8 @@ export interface Client {
 export interface OwnFolder {
   /** The target's path. */
   parent: string;
+  /** The target's device and inode, which change if it is unmounted. */
+  parentIdentity: string;
   name: string;
   mount: Mount;
   /** False if the file system refuses O_DIRECT. */
@@ -136,5 +138,13 @@ async function createFolder(
       'set TMPDIR there to a local folder',
     );
   const isDirect = valueOf('direct') === '1';
-  return { parent: path, name, mount, isDirect, bootId: valueOf('boot'), user: valueOf('user') };
+  return {
+    parent: path,
+    parentIdentity: valueOf('identity'),
+    name,
+    mount,
+    isDirect,
+    bootId: valueOf('boot'),
+    user: valueOf('user'),
+  };
 }

@@ -1,5 +1,6 @@
 # Creates a new folder below a target, and tries a write in it. Arguments: the target, the folder's name.
-# Prints "<fact> <value>" for path, boot (its id), user, each mount, and direct (1 if O_DIRECT works).
+# Prints "<fact> <value>" for path, identity (its device and inode), boot (its id), user, each mount, and
+# direct (1 if O_DIRECT works).
 # If the folder cannot be written, it prints the reason on standard error, and exits with 1.
 
 use strict; use warnings;
@@ -34,6 +35,7 @@ $is_direct or $!{EINVAL} && can_write(0) or fail();
 unlink "$target/$name/trial";
 print 'direct ', ($is_direct ? 1 : 0), "\n";
 print 'path ', Cwd::abs_path($target), "\n";
+print 'identity ', join(':', (stat $target)[0, 1]), "\n";
 print "user $>\n";
 print "boot $_" for lines_of('/proc/sys/kernel/random/boot_id');
 print "mount $_" for lines_of('/proc/self/mountinfo');

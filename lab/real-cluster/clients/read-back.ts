@@ -29,8 +29,9 @@ export async function readBack(
       texts: [],
       unread: [`${reader.name} could not read the writes of ${owner.name} back: ${why}`],
     });
-    const { isDirect } = reader.folder;
-    const command = clientScript('read-records.pl', pathOn(reader, owner, recordsFile), Number(isDirect));
+    const { isDirect, parent, parentIdentity } = reader.folder;
+    const path = pathOn(reader, owner, recordsFile);
+    const command = clientScript('read-records.pl', path, Number(isDirect), parent, parentIdentity);
     try {
       const { status, stdout, stderr } = await reader.machine.exec(command, options);
       if (status !== 0) return failure(printable(stderr.trim()));

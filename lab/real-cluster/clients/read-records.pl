@@ -1,12 +1,13 @@
 # Prints the lines of a writer's file, without its padding and its holes. A file that is gone has no lines.
-# Arguments: the path, and 1 to read with O_DIRECT, which bypasses the cache of this machine.
+# Arguments: the path, 1 to read with O_DIRECT, which bypasses the cache of this machine, the target, and the
+# target's device and inode.
 
 use strict; use warnings;
 use Errno; use Fcntl;
-my ($path, $is_direct) = @ARGV;
+my ($path, $is_direct, $target, $identity) = @ARGV;
 
 sub fail {
-  print STDERR "$!\n";
+  print STDERR $_[0] // $!, "\n";
   exit 1;
 }
 
@@ -17,8 +18,10 @@ substr $buffer, 0, 1, "\n";
 my $aligned = -unpack('J', pack 'p', $buffer) % $page;
 my $file;
 unless (sysopen $file, $path, O_RDONLY | ($is_direct ? O_DIRECT : 0)) {
-  exit 0 if $!{ENOENT};
-  fail();
+  fail() unless $!{ENOENT};
+  # A file is not lost just because its file system has been unmounted.
+  exit 0 if join(':', (stat $target)[0, 1]) eq $identity;
+  fail('the target is no longer the same folder; it may have been unmounted');
 }
 while (1) {
   my $count = sysread($file, $buffer, $size, $aligned) // fail();

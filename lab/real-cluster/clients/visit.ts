@@ -5,14 +5,16 @@ import { hostClock } from '../../util/time/lab-clock.ts';
 import type { Access } from '../access/channel.ts';
 import type { Target } from '../targets.ts';
 import { startKeeper, type Keeper } from './keeper.ts';
-import { clientScript } from './prepare-client.ts';
+import { clientScript, prepareClient, type Client } from './prepare-client.ts';
+import { formatDuration } from '../../util/time/duration.ts';
 
 /** lab's stay on a client, from the first connection to the removal of its folders. */
 export interface Visit {
-  target: Target;
   keeper: Keeper;
   /** The name of the folder that the client may create below its target. */
   folderName: string;
+  /** Shows that the client can use its target, and creates the folder. @throws HostError if it cannot */
+  prepare(signal: AbortSignal): Promise<Client>;
   /** Ends everything that lab has started there. Returns a sentence for each thing that may be left. */
   leave(): Promise<string[]>;
 }
@@ -31,31 +33,57 @@ export async function visitClient(
 ): Promise<Visit> {
   const keeper = await startKeeper(access, target.destination, offlineSeconds, signal);
   const folderName = `lab-measure-${hexToken('folder', 8)}`;
+  const path = target.kind === 'folder' ? posix.join(target.path, folderName) : undefined;
+  const removeOwnFolder = (parentIdentity: string): (() => Folder[]) =>
+    removeAtEnd(keeper, path === undefined ? [] : [{ path, parentIdentity }]);
   // The keeper learns of the folder before it exists, so that it is removed whenever lab dies.
-  const ownFolders = target.kind === 'folder' ? [posix.join(target.path, folderName)] : [];
-  const remaining = removeAtEnd(keeper, ownFolders);
-  const leave = async (): Promise<string[]> => {
-    const hasEnded = await endInTime(keeper);
-    const left = hasEnded
-      ? remaining()
-      : await removeOnNewVisit(access, target, [keeper.folder, ...remaining()]);
-    const where = target.destination ?? 'this machine';
+  let remaining = removeOwnFolder('');
+  const where = target.destination ?? 'this machine';
+
+  const leaveFolders = async (): Promise<string[]> => {
+    const notRemoved = ({ path }: Folder): string =>
+      `lab could not remove the folder ${path} on ${where}; please do that.`;
+    if (await endInTime(keeper)) return remaining().map(notRemoved);
+    const folders = [privateFolderOf(keeper), ...remaining()];
+    const left = await removeOnNewVisit(access, target, folders);
+    if (left !== undefined) return left.map(notRemoved);
     return [
-      ...left.map((folder) => `lab could not remove the folder ${folder} on ${where}; please do that.`),
+      `lab could not reach ${where} to clean up. Its writer and any command of yours may run there for up to ${formatDuration(offlineSeconds)}.`,
+      `If they end by themselves, they remove ${folders.map((each) => each.path).join(' and ')} on ${where}; please check that.`,
+    ];
+  };
+  return {
+    keeper,
+    folderName,
+    prepare: async (signal) => {
+      const client = await prepareClient(target, keeper, folderName, signal);
+      remaining = removeOwnFolder(client.folder?.parentIdentity ?? '');
+      return client;
+    },
+    leave: async () => [
+      ...(await leaveFolders()),
       ...keeper.stuckPids.map(
         (pid) =>
           `The process ${pid} on ${where} was blocked in the kernel. It ends when the storage answers.`,
       ),
-    ];
+    ],
   };
-  return { target, keeper, folderName, leave };
 }
 
+interface Folder {
+  path: string;
+  /** The device and inode of its parent; empty if they are not known. */
+  parentIdentity: string;
+}
+
+const privateFolderOf = ({ folder }: Keeper): Folder => ({ path: folder, parentIdentity: '' });
+
 /** Returns a function that lists the folders whose removal the keeper has not confirmed. */
-function removeAtEnd(keeper: Keeper, folders: readonly string[]): () => string[] {
+function removeAtEnd(keeper: Keeper, folders: readonly Folder[]): () => Folder[] {
   const confirmations: string[] = [];
+  const args = folders.flatMap(({ path, parentIdentity }) => [path, parentIdentity]);
   if (folders.length > 0)
-    keeper.atEnd(clientScript('remove-folders.pl', ...folders), {
+    keeper.atEnd(clientScript('remove-folders.pl', ...args), {
       onLine: (line) => void confirmations.push(line),
     });
   return () => folders.filter((_, n) => !confirmations.includes(`removed ${n}`));
@@ -70,17 +98,17 @@ async function endInTime(keeper: Keeper): Promise<boolean> {
 
 /**
  * Cleans up after a keeper that is gone, e.g. because its client has rebooted. Returns the folders that are
- * left.
+ * left; undefined if the client cannot be reached.
  */
 async function removeOnNewVisit(
   access: Access,
   { destination }: Target,
-  folders: string[],
-): Promise<string[]> {
+  folders: Folder[],
+): Promise<Folder[] | undefined> {
   const signal = AbortSignal.timeout(1000 * marginSeconds);
   const keeper = await startKeeper(access, destination, cleanupSeconds, signal).catch(ignoring(LabError));
-  if (keeper === null) return folders;
+  if (keeper === null) return undefined;
   const remaining = removeAtEnd(keeper, folders);
   const hasEnded = await endInTime(keeper);
-  return hasEnded ? remaining() : [...remaining(), keeper.folder];
+  return hasEnded ? remaining() : [...remaining(), privateFolderOf(keeper)];
 }

@@ -1,11 +1,13 @@
 import type { TimelineEvent } from '../../results/events/timeline.ts';
-import type { FaultCommand, Measurement } from '../../results/measurement.ts';
+import type { FaultCommand, Measurement, SeenTakeover } from '../../results/measurement.ts';
 import { counted } from '../../util/text/counted.ts';
 import { lockPairOf } from '../clients/lock-pair.ts';
 import { isNfs, isOnNetwork, softOptionOf } from '../clients/mounts.ts';
 import { isWriting, type Client, type WritingClient } from '../clients/prepare-client.ts';
 import type { FollowedServer } from '../servers/follow-server.ts';
 import type { Observations } from './observations.ts';
+import type { HoldingPeriod } from '../../results/record.ts';
+import { groupBy } from '../../util/group-by.ts';
 
 /** Says what is odd about the targets. lab prints this before the measurement begins, too. */
 export function mountCautions(clients: readonly Client[]): string[] {
@@ -41,6 +43,24 @@ export function cautionsOf(seen: Observations, events: readonly TimelineEvent[])
       ? [`The servers logged too much: ${counted(log.dropped, 'line')} could not be kept.`]
       : []),
   ];
+}
+
+/** Says where more than one server may have been active. */
+export function holderCautions(
+  shared: readonly HoldingPeriod[],
+  doubtful: readonly SeenTakeover[],
+): string[] {
+  const sharing = [...groupBy(shared, ({ subject }) => subject ?? 'the service')].map(
+    ([subject, periods]) => {
+      const servers = [...new Set(periods.map(({ node }) => node))].join(' and ');
+      return `${servers} both held ${subject} before the measurement began. Unless that is intended, it is a split brain.`;
+    },
+  );
+  const unconfirmed = doubtful.map(
+    ({ from, to }) =>
+      `${to} became active, but no client was interrupted, and lab did not see ${from ?? 'another server'} let go. Both may have been active.`,
+  );
+  return [...new Set([...sharing, ...unconfirmed])];
 }
 
 /** A command that halts a server often fails, so its status decides nothing. */

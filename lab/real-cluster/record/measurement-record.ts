@@ -3,7 +3,7 @@ import type { WriterData } from '../../probe.ts';
 import type { ClusterFacts, ServiceFacts } from '../../results/cluster/cluster-facts.ts';
 import { parseLog } from '../../results/events/log-lines.ts';
 import { notableLines } from '../../results/events/run-logs.ts';
-import type { TimelineEvent } from '../../results/events/timeline.ts';
+import type { Period, TimelineEvent } from '../../results/events/timeline.ts';
 import { measurementScenario, type Measurement, type SeenTakeover } from '../../results/measurement.ts';
 import { recordSchema, type ClientResult, type RunRecord, type Window } from '../../results/record.ts';
 import { clientResult, lockEvents, writerEvents } from '../../run/build-record.ts';
@@ -15,9 +15,9 @@ import { withoutSecrets } from '../../util/text/secrets.ts';
 import { isNfs, settingsOfMount, workloadOn } from '../clients/mounts.ts';
 import type { Client } from '../clients/prepare-client.ts';
 import { commonTimers, detectionMsOf } from '../servers/server-facts.ts';
-import { cautionsOf, notCheckedOf } from './cautions.ts';
+import { cautionsOf, holderCautions, notCheckedOf } from './cautions.ts';
 import type { Observations } from './observations.ts';
-import { describeTakeovers, takeoversSeen, tenuresOf, withAcceptingServers } from './takeovers.ts';
+import { describeTakeovers, takeoversOf, tenuresOf, withAcceptingServers } from './takeovers.ts';
 import { measuredPeriod, outagesIn, windowsOf } from './windows.ts';
 
 /**
@@ -36,20 +36,22 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
   ]
     .filter(({ atMs }) => atMs >= 0)
     .sort((a, b) => a.atMs - b.atMs);
-  const tenures = tenuresOf(reported, beganMs, durationMs);
+  const { exclusive: tenures, shared } = tenuresOf(reported, beganMs, durationMs);
   const events = withAcceptingServers(reported, tenures);
   const acknowledgedMs = data.flatMap(({ samples }) =>
     samples.flatMap(({ error, endMs }) => (error === null ? endMs : [])),
   );
-  const takeovers = takeoversSeen(tenures, acknowledgedMs, beganMs);
   const measured = measuredPeriod(data, round(beganMs), round(seen.stoppedMs));
+  const outages = outagesIn(data, measured);
+  const { seen: takeovers, doubtful } = takeoversOf(tenures, { beganMs, acknowledgedMs, outages, events });
+  const cautions = [...holderCautions(shared, doubtful), ...cautionsOf(seen, events)];
   const windows = data.length === 0 ? [] : windowsOf(data, measured, takeovers, request.maxStallSeconds);
   const settings = settingsOf(seen);
   const files = logFilesOf(seen);
   const facts: RunRecord = {
     ...identityOf(seen),
-    cluster: clusterFactsOf(seen, settings, events, outagesIn(data, measured)),
-    measurement: measurementOf(seen, takeovers, events),
+    cluster: clusterFactsOf(seen, settings, events, outages),
+    measurement: measurementOf(seen, takeovers, cautions),
     verdict: 'unknown',
     broken: data.length === 0 ? lostSentence(seen) : null,
     durationMs,
@@ -155,7 +157,7 @@ function clusterFactsOf(
   seen: Observations,
   settings: Settings,
   events: readonly TimelineEvent[],
-  stalls: ReturnType<typeof outagesIn>,
+  stalls: readonly Period[],
 ): ClusterFacts {
   const servers = seen.servers.servers.map(({ facts }) => facts);
   const clients = seen.clients.map(({ client }) => client);
@@ -197,11 +199,7 @@ function servicesOf(clients: readonly Client[]): ServiceFacts[] {
   });
 }
 
-function measurementOf(
-  seen: Observations,
-  takeovers: SeenTakeover[],
-  events: readonly TimelineEvent[],
-): Measurement {
+function measurementOf(seen: Observations, takeovers: SeenTakeover[], cautions: string[]): Measurement {
   const { request, clients, command, endedBy, leftovers, lost } = seen;
   const targets = clients.map(({ client: { name, target, folder } }) => {
     const { type = '', source = '', options = [] } = folder?.mount ?? {};
@@ -221,7 +219,7 @@ function measurementOf(
     command,
     endedBy,
     takeovers,
-    cautions: cautionsOf(seen, events),
+    cautions,
     notChecked: notCheckedOf(seen),
     leftovers,
   };

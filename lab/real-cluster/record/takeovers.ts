@@ -5,41 +5,70 @@ import type { HoldingPeriod } from '../../results/record.ts';
 import { holdingPeriodsOf } from '../../run/analysis/service-holders.ts';
 import type { Settings } from '../../stack.ts';
 
-/**
- * Returns who held the address and the primary role. What two servers held before the measurement began, such
- * as DRBD with two primaries, is shared on purpose, and is left out.
- */
-export function tenuresOf(events: readonly TimelineEvent[], beganMs: number, endMs: number): HoldingPeriod[] {
+/** Who held the address and the primary role. */
+export interface Tenures {
+  exclusive: HoldingPeriod[];
+  /**
+   * What several servers held when the measurement began. That may be on purpose, as with anycast or with two
+   * primaries, so it is no sign of a split brain, nor of a takeover.
+   */
+  shared: HoldingPeriod[];
+}
+
+export function tenuresOf(events: readonly TimelineEvent[], beganMs: number, endMs: number): Tenures {
   const all = holdingPeriodsOf(events, endMs);
   const atStart = all.filter(({ fromMs, toMs }) => fromMs <= beganMs && toMs > beganMs);
   const isShared = ({ of, subject }: HoldingPeriod): boolean =>
     atStart.filter((each) => each.of === of && each.subject === subject).length > 1;
-  return all.filter((period) => !isShared(period));
+  return { exclusive: all.filter((period) => !isShared(period)), shared: atStart.filter(isShared) };
 }
 
 /** Addresses or volumes that reach a server within this time belong to one takeover. */
 const sameTakeoverMs = 30_000;
+/** A takeover may be logged this long before or after the outage that the clients saw. */
+export const takeoverSlackMs = 1000;
+
+export interface Takeovers {
+  seen: SeenTakeover[];
+  /** A server got the service, but nothing shows that the clients followed it there. */
+  doubtful: SeenTakeover[];
+}
+
+/** What shows that the clients have moved. */
+interface SignsOfMove {
+  beganMs: number;
+  acknowledgedMs: readonly number[];
+  outages: readonly Period[];
+  events: readonly TimelineEvent[];
+}
 
 /**
  * Returns each time that another server got the service. An attempt counts only if a write succeeded
- * meanwhile.
- * @param acknowledgedMs when writes were acknowledged
+ * meanwhile. If lab did not see the previous server let go, that may still serve, unless the clients had an
+ * outage.
  */
-export function takeoversSeen(
+export function takeoversOf(
   tenures: readonly HoldingPeriod[],
-  acknowledgedMs: readonly number[],
-  beganMs: number,
-): SeenTakeover[] {
+  { beganMs, acknowledgedMs, outages, events }: SignsOfMove,
+): Takeovers {
   const sign = tenures.some(({ of }) => of === 'address') ? 'address' : 'replica';
   const served = tenures.filter(
     ({ of, fromMs, toMs }) => of === sign && acknowledgedMs.some((ms) => ms > fromMs && ms < toMs),
   );
-  const takeovers: SeenTakeover[] = [];
+  const wasLostFromSight = ({ node, toMs }: HoldingPeriod): boolean =>
+    events.some((event) => event.kind === 'contact-lost' && event.node === node && event.atMs === toMs);
+  const takeovers: Takeovers = { seen: [], doubtful: [] };
   for (const [n, { node: to, subject, fromMs: atMs }] of served.entries()) {
-    const from = served.slice(0, n).findLast((each) => each.subject === subject)?.node ?? null;
-    const last = takeovers.at(-1);
+    const previous = served.slice(0, n).findLast((each) => each.subject === subject);
+    const last = takeovers.seen.at(-1);
     const isTold = last?.to === to && atMs - last.atMs < sameTakeoverMs;
-    if (atMs > beganMs && from !== to && !isTold) takeovers.push({ from, to, atMs });
+    if (atMs <= beganMs || previous?.node === to || isTold) continue;
+    const sinceMs = (previous?.toMs ?? atMs) - takeoverSlackMs;
+    const hadOutage = outages.some(
+      ({ startMs, endMs }) => endMs > sinceMs && startMs < atMs + takeoverSlackMs,
+    );
+    const isCertain = hadOutage || (previous !== undefined && !wasLostFromSight(previous));
+    takeovers[isCertain ? 'seen' : 'doubtful'].push({ from: previous?.node ?? null, to, atMs });
   }
   return takeovers;
 }

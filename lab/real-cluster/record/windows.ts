@@ -8,13 +8,12 @@ import type { Window } from '../../results/record.ts';
 import { roundedStall } from '../../run/build-record.ts';
 import { maxStallBudget } from '../../run/window-budget.ts';
 import { longestMeasurementMs } from '../when-to-end.ts';
+import { takeoverSlackMs } from './takeovers.ts';
 
 /** A report has a column for each window. Further outages share a window with their neighbours. */
 const maxWindows = 6;
 /** A writer that has been silent for this long, beyond its interval, is blocked. */
 const blockedMs = 1000;
-/** A takeover may be logged this long after the clients have noticed it. */
-const takeoverSlackMs = 1000;
 
 const acknowledgedMsOf = ({ samples }: WriterData): number[] =>
   samples.filter(({ error }) => error === null).map(({ endMs }) => endMs);

@@ -4,6 +4,7 @@ import { printableLines } from '../../util/text/printable.ts';
 import { clientProgram } from './client-program.ts';
 import { parseSample, startWriterProgram, type WriterMachines } from './writer.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 
 /** The working folder of the command in the guest. The user's files are uploaded to it. */
 export const clientFolder = '/var/lib/lab/client';
@@ -44,7 +45,7 @@ export async function startCaller(lab: WriterMachines, job: RepeatedCommand, run
     if (line === 'B')
       pending = { call: counters.calls, atMs: Math.round(hostMs - runStartMs), error: null, output: '' };
     if (line.startsWith('T ') && pending)
-      pending.output = printableLines(Buffer.from(line.slice(2), 'hex').toString()).trim();
+      pending.output = withoutSecrets(printableLines(Buffer.from(line.slice(2), 'hex').toString())).trim();
     const sample = parseSample(line);
     if (sample === undefined) return;
     const isNew = result.failures.every(

@@ -204,10 +204,46 @@ describe('lab measure', function () {
       expect([exitCode, verdictOf(record, 'clients-followed')], stdout).to.deep.equal([2, 'unknown']);
       expect(record.clients.map(({ name }) => name)).to.deep.equal(['local']);
       expect(record.locks, 'two targets on one kernel test no lock').to.equal(null);
-      expect(unwrapped(stdout))
-        .to.contain('lab could not remove the folder')
-        .and.not.contain('No data was lost');
+      expect(unwrapped(stdout)).to.contain('may run there for up to 5 s').and.not.contain('No data was lost');
       await until('the keeper to clean up', () => readdirSync(network.env.TMPDIR).length === 0);
+    }));
+
+  it('does not call writes lost if their folder is only out of sight, and names that folder', () =>
+    inFolder(async (folder) => {
+      const { env, share } = fakeNetwork(folder);
+      const unmount = 'mv share elsewhere; mkdir share';
+      const { code, stdout } = await runLab(folder, ['measure', share, '--for', '2s', '--', unmount], env);
+      expect([code, recordIn(folder).clients[0]?.lost], stdout).to.deep.equal([2, null]);
+      const [left = ''] = readdirSync(join(folder, 'elsewhere'));
+      expect(recordIn(folder).measurement?.leftovers.join()).to.contain(left).and.contain('could not remove');
+    }));
+
+  it('ignores an early Enter, lets a timed repair run, and stores no secret', () =>
+    inFolder(async (folder) => {
+      const { env, share } = fakeNetwork(folder);
+      const client = 'test ! -e broken || { echo password=$(echo Hunter | rev) >&2; false; }';
+      const fault = "touch broken; (sleep 2; rm broken; touch repaired) & : --password='Secret22'";
+      const words = [
+        '--client',
+        client,
+        '--set',
+        'client.mayFail=on',
+        '--for',
+        '4s',
+        '--',
+        'sh',
+        '-c',
+        fault,
+      ];
+      const { running } = startMeasuring(folder, env, share, ...words);
+      running.stdin.write('\n');
+      const { stdout, stderr } = await running;
+      const record = recordIn(folder);
+      expect(record.measurement?.endedBy).to.equal('time');
+      await until('the repair', () => readdirSync(folder).includes('repaired'));
+      expect(record.applications?.[0]?.failures[0]?.output).to.contain('password=');
+      expect(verdictOf(record, 'failover-seen')).to.equal('pass');
+      expect(stdout + stderr + JSON.stringify(record)).to.not.match(/retnuH|Secret22/);
     }));
 
   it('leaves nothing on its own machine, even if it is killed', () =>

@@ -85,6 +85,19 @@ describe('the keeper on a client of a real cluster', function () {
       expect([readdirSync(network.env.TMPDIR), readdirSync(network.share)]).to.deep.equal([[], []]);
     }));
 
+  it('is given up if it stands still, although its connection works', () =>
+    inFolder(async (folder) => {
+      const network = fakeNetwork(folder);
+      const keeper = await startKeeper(network.access, 'web1', 5, noSignal);
+      const pid = Number((await clientMachine('web1', keeper).exec('echo $PPID')).stdout);
+      process.kill(pid, 'SIGSTOP');
+      const status = await keeper.start('true', { onLine: () => undefined }).ended;
+      process.kill(pid, 'SIGCONT');
+      expect([status, keeper.whyLost]).to.deep.equal([null, 'it did not answer for 5 s']);
+      await keeper.end(5);
+      await until('the keeper to clean up', () => readdirSync(network.env.TMPDIR).length === 0);
+    }));
+
   it('names a module that Perl lacks, and a Perl that is missing', () =>
     inFolder(async (folder) => {
       const network = fakeNetwork(

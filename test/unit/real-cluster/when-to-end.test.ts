@@ -43,7 +43,7 @@ describe('the end of a measurement', () => {
     ],
     ['it gives a fault a minute to take effect', returned, 62, 'quiet'],
     ['it does not wait for ever for a command that hangs', { ...hangs, lastTroubleMs: 15_000 }, 135, 'quiet'],
-    ['it waits for a command that has had no effect yet', hangs, 14_400, 'time'],
+    ['it gives a command that has had no effect ten minutes', hangs, 600, 'quiet'],
     ['it gives blocked clients ten minutes', { ...returned, blockedSinceMs: 3000 }, 603, 'blocked'],
     [
       'it gives them twice a longer limit',

@@ -1,9 +1,10 @@
 import { expect } from 'chai';
 import type { WriterData } from '../../../lab/probe.ts';
-import { takeoversSeen, tenuresOf } from '../../../lab/real-cluster/record/takeovers.ts';
+import { takeoversOf, tenuresOf } from '../../../lab/real-cluster/record/takeovers.ts';
 import { measuredPeriod, windowsOf } from '../../../lab/real-cluster/record/windows.ts';
 import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import type { SeenTakeover } from '../../../lab/results/measurement.ts';
+import { holderCautions } from '../../../lab/real-cluster/record/cautions.ts';
 
 /** A client that writes every 100 ms for 100 s, except during these outages (in seconds). */
 function writer(client: string, ...outages: [number, number][]): WriterData {
@@ -65,36 +66,45 @@ describe('the takeovers of a measurement', () => {
     subject: kind.startsWith('contact') ? node : '192.0.2.100',
     text: '',
   });
-  const seen = (acknowledgedSeconds: number[], ...events: TimelineEvent[]) => {
-    const tenures = tenuresOf([event(0, 'x', 'address-added'), ...events], 2000, 100_000);
-    return takeoversSeen(
-      tenures,
-      acknowledgedSeconds.map((seconds) => 1000 * seconds),
-      2000,
-    );
+  /** The clients write at these times, and have an outage between them unless `outages` says otherwise. */
+  const takeovers = (
+    acknowledgedSeconds: number[],
+    events: TimelineEvent[],
+    outages = [{ startMs: 5000, endMs: 20_000 }],
+  ) => {
+    const { exclusive } = tenuresOf([event(0, 'x', 'address-added'), ...events], 2000, 100_000);
+    const acknowledgedMs = acknowledgedSeconds.map((seconds) => 1000 * seconds);
+    return takeoversOf(exclusive, { beganMs: 2000, acknowledgedMs, outages, events });
   };
+  const silent = event(5, 'x', 'contact-lost');
+  const arrives = event(15, 'y', 'address-added');
+  const move = { from: 'x', to: 'y', atMs: 15_000 };
 
   it('follow the address from a server that has fallen silent', () => {
-    const events = [event(5, 'x', 'contact-lost'), event(15, 'y', 'address-added')];
-    expect(seen([1, 20], ...events)).to.deep.equal([{ from: 'x', to: 'y', atMs: 15_000 }]);
+    expect(takeovers([1, 20], [silent, arrives])).to.deep.equal({ seen: [move], doubtful: [] });
+  });
+
+  it('are doubtful if lab has only lost sight of a server, and no client has noticed', () => {
+    expect(takeovers([1, 20], [silent, arrives], [])).to.deep.equal({ seen: [], doubtful: [move] });
+    expect(holderCautions([], [move]).join()).to.contain('Both may have been active');
+    expect(takeovers([1, 20], [event(15, 'x', 'address-removed'), arrives], []).seen).to.deep.equal([move]);
   });
 
   it('leave out an attempt that served nobody', () => {
-    const events = [
-      event(5, 'x', 'contact-lost'),
-      event(15, 'y', 'address-added'),
-      event(18, 'y', 'address-removed'),
-    ];
-    expect(seen([1], ...events)).to.deep.equal([]);
+    expect(takeovers([1], [silent, arrives, event(18, 'y', 'address-removed')]).seen).to.deep.equal([]);
   });
 
   it('leave out a server that lab only reaches again', () => {
-    expect(seen([1, 20], event(5, 'x', 'contact-lost'), event(15, 'x', 'address-added'))).to.deep.equal([]);
+    expect(takeovers([1, 20], [silent, event(15, 'x', 'address-added')]).seen).to.deep.equal([]);
   });
 
-  it('ignore an address that two servers share on purpose', () => {
-    expect(
-      tenuresOf([event(0, 'x', 'address-added'), event(1, 'y', 'address-added')], 2000, 9000),
-    ).to.deep.equal([]);
+  it('do not follow an address that two servers have from the start, but say so', () => {
+    const { exclusive, shared } = tenuresOf(
+      [event(0, 'x', 'address-added'), event(1, 'y', 'address-added')],
+      2000,
+      9000,
+    );
+    expect(exclusive).to.deep.equal([]);
+    expect(holderCautions(shared, []).join()).to.contain('x and y both held 192.0.2.100');
   });
 });

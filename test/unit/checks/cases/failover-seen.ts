@@ -5,6 +5,8 @@ import { withClients, type CheckCases } from '../check-cases.ts';
 
 const samples = columns(openLoopSamples({ intervalMs: 100, untilMs: 152_000, seed: 1, outages: [] }), 100);
 const undisturbed = withClients(() => ({ samples }));
+const failedEarly = { ...samples, error: samples.error.with(3, 'EIO') };
+const command = { text: 'shh nfs1 reboot', startedMs: 5000, endedMs: 5010, status: 127, output: [] };
 const takeovers = [{ from: 'nfs01', to: 'nfs02', atMs: 9000 }];
 
 export const cases: CheckCases = {
@@ -16,5 +18,15 @@ export const cases: CheckCases = {
     },
   ],
   condemns: [],
-  leavesUnknown: [{ what: 'nothing', record: { ...undisturbed, measurement: exampleMeasurement() } }],
+  leavesUnknown: [
+    { what: 'nothing', record: { ...undisturbed, measurement: exampleMeasurement() } },
+    {
+      what: 'an error before the start',
+      record: withClients(() => ({ samples: failedEarly, errors: { EIO: 1 } })),
+    },
+    {
+      what: 'a stall after a misspelt command',
+      record: exampleRecord({ measurement: exampleMeasurement({ command }) }),
+    },
+  ],
 };

@@ -65,6 +65,17 @@ describe('the report of a measurement of a real cluster', () => {
     expect(renderTerminal(record, layout)).to.not.match(/Where the|took over from|because/);
   });
 
+  it('does not deny a short failover that it could not see', () => {
+    const record = withoutServers(measured('heartbeat-halt'));
+    const [window] = record.windows;
+    const windows = record.windows.map((each) => ({
+      ...each,
+      phases: each.phases.map((phase) => ({ ...phase, name: 'write' })),
+    }));
+    expect(window?.phases).to.have.length(1);
+    expect(JSON.stringify(explain({ ...record, windows }))).to.not.contain('did not have to move');
+  });
+
   it('does not blame the client for a wait that its timers cannot account for', () => {
     const record = measured('heartbeat-slow-halt');
     expect(record.phases.at(-1)?.name).to.equal('reconnect');
