@@ -35,38 +35,9 @@ export function judgeRun(
   extraResults: readonly CheckResult[] = [],
 ): RunRecord {
   const record = withPhases(facts);
-  const standardChecks = [
-    ...commonChecks,
-    ...('client.command' in record.settings ? [ownClientWorks] : []),
-    ...('load' in record.settings ? [loadWorks] : []),
-  ];
-  const isNamedIn = (list: readonly { name: string }[], { name }: { name: string }): boolean =>
-    list.some((each) => each.name === name);
-  const stallResults = checks === undefined ? judge(record, stallChecks) : [];
-  const own =
-    checks === undefined
-      ? record.checks
-          .filter((each) => !isNamedIn(standardChecks, each) && each.service === undefined)
-          .map((each) => stallResults.find(({ name }) => name === each.name) ?? each)
-      : judge(record, checks);
-  const judgeAlso = (more: readonly Check[]): CheckResult[] =>
-    judge(record, more).filter((each) => !isNamedIn(own, each));
-  const hasUncheckedLimit = maxStallIn(record) !== undefined && !isNamedIn(own, stallWhenOwed);
-  const others = judgeAlso([...standardChecks, ...(hasUncheckedLimit ? [stallWithinBudget] : [])]);
-  // List these two checks only if they find something. Older records lack the events they need, so a pass
-  // would mislead.
-  const crash = judgeAlso([noKernelCrash]).filter(({ verdict }) => verdict === 'fail');
-  const notAtRest = judgeAlso([cameToRest]).filter(({ verdict }) => verdict !== 'pass');
-  const isOutageReported = own.some(({ name, verdict }) => verdict === 'fail' && outageChecks.includes(name));
-  const notReturned = isOutageReported
-    ? []
-    : judgeAlso([serviceReturns]).filter(({ verdict }) => verdict !== 'pass');
-  const inapplicable = [
-    ...(onlyConnects(record) ? [noAcknowledgedWriteLost] : []),
-    ...(record.measurement !== undefined && record.locks === null ? [locksKept] : []),
-    ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
-  ];
-  const runResults = [...crash, ...own, ...notReturned, ...others, ...notAtRest, ...extraResults].filter(
+  const ofScenario = checks === undefined ? storedResults(record) : judge(record, checks);
+  const inapplicable = inapplicableChecks(record);
+  const runResults = [...withStandardResults(record, ofScenario), ...extraResults].filter(
     (each) => !isNamedIn(inapplicable, each),
   );
   // If a wait ran out, the remaining steps were skipped. Such a run must not pass, even if the cluster
@@ -80,6 +51,60 @@ export function judgeRun(
     });
   const results = [...runResults, ...judgeServices(record, runResults)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
+}
+
+function isNamedIn(list: readonly { name: string }[], { name }: { name: string }): boolean {
+  return list.some((each) => each.name === name);
+}
+
+/** The checks of every run, whatever its scenario. */
+function standardChecksOf({ settings }: RunRecord): Check[] {
+  return [
+    ...commonChecks,
+    ...('client.command' in settings ? [ownClientWorks] : []),
+    ...('load' in settings ? [loadWorks] : []),
+  ];
+}
+
+/** Returns the results of the scenario's checks from the record. Only the stalls are checked again. */
+function storedResults(record: RunRecord): CheckResult[] {
+  const standardChecks = standardChecksOf(record);
+  const stallResults = judge(record, stallChecks);
+  return record.checks
+    .filter((each) => !isNamedIn(standardChecks, each) && each.service === undefined)
+    .map((each) => stallResults.find(({ name }) => name === each.name) ?? each);
+}
+
+/** Adds the checks that the scenario has not named itself, and puts all results in the order of a report. */
+function withStandardResults(record: RunRecord, ofScenario: readonly CheckResult[]): CheckResult[] {
+  const judgeAlso = (more: readonly Check[]): CheckResult[] =>
+    judge(record, more).filter((each) => !isNamedIn(ofScenario, each));
+  const unlessPassed = (check: Check): CheckResult[] =>
+    judgeAlso([check]).filter(({ verdict }) => verdict !== 'pass');
+  // The user's --max-stall counts even in a scenario that has no check for stalls.
+  const hasUncheckedLimit = maxStallIn(record) !== undefined && !isNamedIn(ofScenario, stallWhenOwed);
+  const standard = judgeAlso([
+    ...standardChecksOf(record),
+    ...(hasUncheckedLimit ? [stallWithinBudget] : []),
+  ]);
+  // List the next two checks only if they find something. Older records lack the events they need, so a pass
+  // would mislead.
+  const crash = judgeAlso([noKernelCrash]).filter(({ verdict }) => verdict === 'fail');
+  const notAtRest = unlessPassed(cameToRest);
+  const isOutageReported = ofScenario.some(
+    ({ name, verdict }) => verdict === 'fail' && outageChecks.includes(name),
+  );
+  const notReturned = isOutageReported ? [] : unlessPassed(serviceReturns);
+  return [...crash, ...ofScenario, ...notReturned, ...standard, ...notAtRest];
+}
+
+/** The checks for which the run has nothing to check, so that even a pass would mislead. */
+function inapplicableChecks(record: RunRecord): Check[] {
+  return [
+    ...(onlyConnects(record) ? [noAcknowledgedWriteLost] : []),
+    ...(record.measurement !== undefined && record.locks === null ? [locksKept] : []),
+    ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
+  ];
 }
 
 /**

@@ -102,7 +102,8 @@ export function openStage(parts: StageParts): OpenStage {
   ): typeof act =>
     'load' in settings && applications
       ? async (...args) => {
-          if (isFault || result.windows.at(-1)?.endMs === 0) await applications.untilMidWrite(signal);
+          const isWindowOpen = result.windows.at(-1)?.endMs === 0;
+          if (isFault || isWindowOpen) await applications.untilMidWrite(signal);
           return await act(...args);
         }
       : act;
@@ -123,12 +124,25 @@ export function openStage(parts: StageParts): OpenStage {
     return peer;
   };
 
+  /**
+   * Returns true if the service has left a server that stayed up, i.e. was not fenced, halted or rebooted.
+   */
+  const wasPlannedMove = ({ from, startMs }: OpenedWindow, bootsBefore: number): boolean => {
+    const hasKeptRunning = runningServers(watch.state).includes(from) && watch.bootsOf(from) === bootsBefore;
+    if (!hasKeptRunning) return false;
+    const activeServers = runningServers(watch.state, isActive);
+    const isServedByPeer = ({ kind, node, atMs }: TimelineEvent): boolean =>
+      kind === 'service-holder' && node !== from && atMs >= startMs;
+    return (activeServers.length > 0 && !activeServers.includes(from)) || journal.events.some(isServedByPeer);
+  };
+
   const window: Stage['window'] = async (request, during) => {
     const { from, cause, title } = request;
     const opened: OpenedWindow = {
       ...request,
       startMs: round(journal.nowMs()),
       endMs: 0,
+      // Even a window in which the service should stay has a takeover, in case it moves: a planned one.
       takeover: {
         cause: cause === 'none' ? 'planned' : cause,
         from,
@@ -153,16 +167,8 @@ export function openStage(parts: StageParts): OpenStage {
       }
       throw error;
     } finally {
-      const activeServers = runningServers(watch.state, isActive);
-      // Count a move as planned only if the old server stayed up, i.e. it was not fenced, halted or rebooted.
-      const hasKeptRunning =
-        runningServers(watch.state).includes(from) && watch.bootsOf(from) === bootsBefore;
-      const isServedByPeer = ({ kind, node, atMs }: TimelineEvent): boolean =>
-        kind === 'service-holder' && node !== from && atMs >= opened.startMs;
-      const hasMoved =
-        hasKeptRunning &&
-        ((activeServers.length > 0 && !activeServers.includes(from)) || journal.events.some(isServedByPeer));
-      if (request.cause === 'none' && request.mayMove && hasMoved)
+      // If the service was allowed to move, and did, the window is judged like a planned takeover.
+      if (request.cause === 'none' && request.mayMove && wasPlannedMove(opened, bootsBefore))
         Object.assign(opened, { cause: 'planned' });
       opened.endMs = round(journal.nowMs());
       log.note(`end of: ${title}`, 'window-closed');

@@ -129,6 +129,7 @@ async function restore(
 ): Promise<{ lab: Lab; health: Health } | undefined> {
   const { spec, progress, signal } = startup;
   const directory = labDirectory(spec.home, spec.name);
+  // A cluster that an earlier version of lab has frozen was never inspected.
   const isInspected = readHealthyInspection(directory) !== undefined;
   const lab = await tryRestore(spec.provider, labRequestOf(spec), snapshot, progress, signal);
   if (lab === undefined) return undefined;
@@ -136,14 +137,14 @@ async function restore(
   try {
     const health = await untilHealthy(startup, lab, { thorough: false });
     if (!isInspected) await inspectHealthy(startup, lab);
-    if (isInspected || lab.accelerator !== 'virtual') return { lab, health };
+    // In virtual time, a run must start from the snapshot itself, and not from after the inspection.
+    const mustRestoreAgain = !isInspected && lab.accelerator === 'virtual';
+    if (!mustRestoreAgain) return { lab, health };
   } catch (error) {
     const failure = await withLogs(startup, lab, error);
     lab.close();
     throw failure;
   }
-  // An earlier version of lab froze this cluster. The run must start from the snapshot itself, and not from
-  // after the inspection.
   lab.close();
   return await restore(startup, snapshot);
 }
@@ -156,12 +157,7 @@ async function inspectHealthy({ spec, progress, signal }: Startup, lab: Lab): Pr
 
 async function provision(startup: Startup, directory: string): Promise<{ lab: Lab; health: Health }> {
   const { spec, progress, signal } = startup;
-  if (!spec.stack.editions.includes(spec.edition) || spec.stack.platform(spec.edition).image === undefined)
-    if (spec.provider.name === 'qemu')
-      throw new HostError(
-        `the ${spec.edition} edition of ${spec.stack.name} cannot run with qemu, which has no image of its operating system`,
-        `lab plan ${spec.stack.name} --edition ${spec.edition} prints its installation; lab up ${spec.stack.name} runs the current edition`,
-      );
+  ensureHasImage(spec);
   await spec.provider.destroy(spec.name, { purge: false });
   // Until lab.json is removed, a failure leaves the old lab stopped, with its snapshot.
   if ((await readLabJson(directory)) !== undefined)
@@ -209,16 +205,32 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     const failure = opened && (await withLogs(startup, opened, error, watch));
     watch?.stop();
     opened?.close();
-    const isKept =
-      opened === undefined
-        ? // The provider failed to start the machines, and its next `up` can go on from there.
-          spec.provider.resumesUp
-        : startup.keepsFailedStart && error instanceof InfrastructureError && !signal.aborted;
-    if (!isKept)
-      await spec.provider.destroy(spec.name, { purge: true }).catch((destroyError: unknown) => {
-        progress.note(`cannot remove the unfinished lab: ${messageOf(destroyError)}`);
-      });
+    // If the provider failed to start the machines, its next `up` may be able to go on from there.
+    const isKept = opened === undefined ? spec.provider.resumesUp : wantsToInspect(startup, error);
+    if (!isKept) await removeUnfinished(startup);
     throw failure ?? error;
+  }
+}
+
+function ensureHasImage({ stack, edition, provider }: LabSpec): void {
+  if (provider.name !== 'qemu') return;
+  if (stack.editions.includes(edition) && stack.platform(edition).image !== undefined) return;
+  throw new HostError(
+    `the ${edition} edition of ${stack.name} cannot run with qemu, which has no image of its operating system`,
+    `lab plan ${stack.name} --edition ${edition} prints its installation; lab up ${stack.name} runs the current edition`,
+  );
+}
+
+/** Returns true if the user has asked to keep the machines after this kind of failure. */
+function wantsToInspect({ keepsFailedStart, signal }: Startup, error: unknown): boolean {
+  return keepsFailedStart && error instanceof InfrastructureError && !signal.aborted;
+}
+
+async function removeUnfinished({ spec, progress }: Startup): Promise<void> {
+  try {
+    await spec.provider.destroy(spec.name, { purge: true });
+  } catch (error) {
+    progress.note(`cannot remove the unfinished lab: ${messageOf(error)}`);
   }
 }
 

@@ -13,7 +13,7 @@ import { targetsOf } from './fault-targets.ts';
 import { healthOf, activeServers, redundant, serverNames, withOnlyClientsOf } from './server-state.ts';
 import { completePlan, withReservedSpace, type PlanContent } from './plan.ts';
 import { readBack } from './read-back.ts';
-import { takeoverBudget, takeoverPhases, takeoverTiming, timeLimits, waitsOf } from './takeover.ts';
+import { takeoverBudget, takeoverPhases, takeoverTiming, timeoutsOf, waitsOf } from './takeover.ts';
 
 export interface StackDescription extends Pick<
   Stack,
@@ -75,7 +75,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     phases: (takeover, settings) => takeoverPhases(cluster(settings), takeover),
     budget: (takeover, settings) => takeoverBudget(cluster(settings), takeover),
     timing: (takeover, settings) => takeoverTiming(cluster(settings), takeover),
-    patience: (settings) => timeLimits(cluster(settings)),
+    patience: (settings) => timeoutsOf(cluster(settings)),
     waits: (settings) => waitsOf(cluster(settings)),
     readBack: (lab, writers, settings, signal) => readBack(cluster(settings), lab, writers, signal),
     versionsCommand: versionsOf([

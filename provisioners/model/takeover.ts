@@ -63,7 +63,7 @@ const bootSeconds = 240;
  * Returns how long lab waits for a takeover, for redundancy and for a failback. These are timeouts, not stall
  * budgets.
  */
-export function timeLimits(model: ClusterModel): Timeouts {
+export function timeoutsOf(model: ClusterModel): Timeouts {
   const { manager, volumes, services } = model;
   const seconds = (cause: Takeover['cause']): number =>
     takeoverBudget(model, { cause, from: services[0].preferred, to: '', emulated: true }).seconds;

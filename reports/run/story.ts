@@ -98,7 +98,11 @@ function withRepairRow(outage: Outage, record: RunRecord): StoryRow[] {
  */
 export function rowsOf(story: readonly StoryLine[], zeroMs: number): StoryRow[] {
   const seen = new Set<string>();
-  const isNew = (text: string): boolean => seen.size < seen.add(text).size;
+  const isFirstTime = (text: string): boolean => {
+    if (seen.has(text)) return false;
+    seen.add(text);
+    return true;
+  };
   const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
   const quoted = ({ node, program, text, times, atMs }: Quote, row: StoryLine): string => {
     const source = row.category === 'trigger' ? '' : [node, program].filter(Boolean).join(' ');
@@ -114,9 +118,9 @@ export function rowsOf(story: readonly StoryLine[], zeroMs: number): StoryRow[] 
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
     const lines = quotes
-      .filter((each) => category === 'trigger' || isNew(withoutNumbers(each.text)))
+      .filter((each) => category === 'trigger' || isFirstTime(withoutNumbers(each.text)))
       .map((each) => quoted(each, storyLine));
-    const note = isNew(setting) ? setting : '';
+    const note = isFirstTime(setting) ? setting : '';
     return {
       at: at(atMs),
       event: text + count,
@@ -222,17 +226,23 @@ export function renderStory({ title, rows }: Story, maxLines: number, screen: Sc
   const versions = detailLevels.map((level) => linesAt(rows, level, screen));
   const shortest = versions.at(-1) ?? [];
   const room = Math.max(maxLines - 1, Math.min(minStoryLines, shortest.length));
-  // If truncating the story would drop the last command, append that command, because it may be what ended
-  // the outage.
+  const lines = versions.find(({ length }) => length <= room) ?? truncated(shortest, rows, room, screen);
+  return [screen.paint('bold', printable(title)), ...lines];
+}
+
+/** The indentation of the lines that continue a wrapped event. */
+const eventIndent = ' '.repeat(11);
+
+/**
+ * Cuts the lines of a story to `room` lines. If that drops the last command, appends it, because it may be
+ * what ended the outage.
+ */
+function truncated(lines: string[], rows: readonly StoryRow[], room: number, screen: Screen): string[] {
   const command = rows.findLast(({ category, quotes = [] }) => category === 'trigger' && quotes.length > 0);
   const commandLines = timelineLines(command ? [command] : [], screen, false);
-  const appended = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;
-  // Do not truncate in the middle of a wrapped event, whose continuation lines are indented by 11 spaces.
-  const cutAt = shortest.findLastIndex((line, n) => n < room - appended.length && !/^ {11}\S/.test(line));
-  const lines = versions.find(({ length }) => length <= room) ?? [
-    ...shortest.slice(0, cutAt),
-    `${' '.repeat(11)}lab explain has the rest`,
-    ...appended,
-  ];
-  return [screen.paint('bold', printable(title)), ...lines];
+  const isCommandKept = lines.lastIndexOf(commandLines.at(-1) ?? '') < room - 1;
+  const appended = isCommandKept ? [] : commandLines;
+  const continuesEvent = (line: string): boolean => line.search(/\S/) === eventIndent.length;
+  const cutAt = lines.findLastIndex((line, n) => n < room - appended.length && !continuesEvent(line));
+  return [...lines.slice(0, cutAt), `${eventIndent}lab explain has the rest`, ...appended];
 }

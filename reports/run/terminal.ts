@@ -49,6 +49,21 @@ const maxDifferences = 4;
 /** Renders a run for a terminal: what happened, the clients, and the phases of the longest stall. */
 export function renderTerminal(record: RunRecord, options: Layout, scripts: Script[] = []): string {
   const screen = screenOf(options);
+  const sections = sectionsOf(record, screen);
+  return record.measurement === undefined
+    ? renderOnOneScreen(record, sections, scripts, screen)
+    : renderMeasurement(record, sections, screen);
+}
+
+/** The parts of a report that are never shortened, and the story, which may be. */
+interface Sections {
+  story: Story | undefined;
+  load: string[];
+  differences: string[];
+  advice: string[];
+}
+
+function sectionsOf(record: RunRecord, screen: Screen): Sections {
   const { width } = screen;
   const story = storiesOf(record).find(({ isMain }) => isMain);
   const findings =
@@ -65,33 +80,51 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
     mainOutage(record)?.causes.some(({ strength }) => strength !== 'symptom') === true;
   const differences =
     inspection === undefined || isNeedless ? [] : differenceLines(inspection, screen, maxDifferences);
-  const surprises = story === undefined ? missedPredictionLines(record, screen) : [];
-  const load = loadLines(record, screen);
-  const heightWithBlankLine = ({ length }: string[]): number => (length === 0 ? 0 : length + 1);
-  const roomBeside = (head: string[]): number =>
-    screenLines - sum([head, load, differences, advice, surprises].map(heightWithBlankLine));
-  // The story says more than the messages of checks that failed in consequence, so they give way to it.
-  const fullHead = headLines(record, screen, true);
-  const head =
-    story === undefined || roomBeside(fullHead) >= essentialHeight(story, screen)
-      ? fullHead
-      : headLines(record, screen, false);
-  const room = roomBeside(head);
-  const middle =
-    story === undefined
-      ? [clientLines(withStallsUntilRepair(record), screen), stallLines(record, screen)]
-      : storyAndExcerpts(record, story, scripts, room, screen);
-  // If a run did not pass and its report overflows the screen, drop the phase bars first, then the client
-  // table. If a stall was too long, drop the table first, because the bars explain that stall.
-  const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
-  while (story === undefined && record.verdict !== 'pass' && isCrowded())
-    middle.splice(failedStallCheck(record) ? 0 : -1, 1);
-  if (record.measurement === undefined)
-    return paragraphs([head, ...middle, load, differences, surprises, advice]);
-  // A measurement cannot simply be repeated, so its table is always shown, however long the report gets.
+  return { story, load: loadLines(record, screen), differences, advice };
+}
+
+/** A measurement cannot simply be repeated, so nothing is left out, however long the report gets. */
+function renderMeasurement(
+  record: RunRecord,
+  { story, load, differences, advice }: Sections,
+  screen: Screen,
+): string {
+  const head = headLines(record, screen, true);
   const details = story === undefined ? stallLines(record, screen) : renderStory(story, screenLines, screen);
-  const caveats = measurementCaveats(record).flatMap((sentence) => wrap(sentence, width));
-  return paragraphs([fullHead, clientLines(record, screen), details, load, differences, advice, caveats]);
+  const caveats = measurementCaveats(record).flatMap((sentence) => wrap(sentence, screen.width));
+  return paragraphs([head, clientLines(record, screen), details, load, differences, advice, caveats]);
+}
+
+/** Renders a run in the lab. The middle of the report gets the room that the other sections leave. */
+function renderOnOneScreen(
+  record: RunRecord,
+  { story, load, differences, advice }: Sections,
+  scripts: Script[],
+  screen: Screen,
+): string {
+  const surprises = story === undefined ? missedPredictionLines(record, screen) : [];
+  const tail = [load, differences, surprises, advice];
+  const heightWithBlankLine = ({ length }: string[]): number => (length === 0 ? 0 : length + 1);
+  const roomBeside = (head: string[]): number => screenLines - sum([head, ...tail].map(heightWithBlankLine));
+  const fullHead = headLines(record, screen, true);
+  if (story === undefined)
+    return paragraphs([fullHead, ...tableAndBars(record, roomBeside(fullHead), screen), ...tail]);
+  // The story says more than the messages of checks that failed in consequence, so they give way to it.
+  const head =
+    roomBeside(fullHead) >= essentialHeight(story, screen) ? fullHead : headLines(record, screen, false);
+  return paragraphs([head, storyAndExcerpts(record, story, scripts, roomBeside(head), screen), ...tail]);
+}
+
+/**
+ * Returns the table of clients and the bars of the phases. If the run did not pass and they do not fit, the
+ * bars go first, then the table. If a stall was too long, the table goes first, because the bars explain it.
+ */
+function tableAndBars(record: RunRecord, room: number, screen: Screen): string[][] {
+  const table = clientLines(withStallsUntilRepair(record), screen);
+  const bars = stallLines(record, screen);
+  if (record.verdict === 'pass' || table.length + 1 + bars.length <= room) return [table, bars];
+  const moreUseful = failedStallCheck(record) ? bars : table;
+  return moreUseful.length <= room ? [moreUseful] : [];
 }
 
 /**
@@ -104,14 +137,14 @@ function storyAndExcerpts(
   scripts: Script[],
   room: number,
   screen: Screen,
-): string[][] {
+): string[] {
   const spare = room - essentialHeight(story, screen) - 1;
   const lines =
     record.verdict === 'fail' && confirmedFindings(record).length === 0
       ? excerptLines(record, scripts, spare, screen.width)
       : [];
   const excerpts = titled('From your files', lines, screen.paint);
-  return [[...renderStory(story, room - excerpts.length, screen), ...excerpts]];
+  return [...renderStory(story, room - excerpts.length, screen), ...excerpts];
 }
 
 /** The verdict, what happened, and every check that did not pass. */

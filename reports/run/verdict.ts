@@ -57,6 +57,11 @@ export function verdictSentence(record: RunRecord): string {
   return [...verdictSentences(record), ...loadSentences(record)].join(' ');
 }
 
+/**
+ * Returns the sentences of the summary. The first one must tell why the run did not pass, so they come in
+ * this order: a failure of the user's client or load, if nothing else failed; data that could not be checked,
+ * unless the run failed anyway; the stalls and the harm; and then whatever went well or is only a remark.
+ */
 export function verdictSentences(record: RunRecord): string[] {
   if (record.broken !== null) {
     const reason = `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`;
@@ -64,15 +69,15 @@ export function verdictSentences(record: RunRecord): string[] {
   }
   const applications = record.checks.filter(isApplicationCheck);
   const hasOtherResult =
-    harmSentences(record).length > 0 || leadingCheck(record) !== undefined || failedStallCheck(record);
-  const leading = applications.filter(({ verdict }) => verdict !== 'pass' && !hasOtherResult);
+    harmSentences(record).length > 0 || decidingCheck(record) !== undefined || failedStallCheck(record);
+  const soleFailures = applications.filter(({ verdict }) => verdict !== 'pass' && !hasOtherResult);
   const unchecked = uncheckedSentence(record);
   const isFailed = record.verdict === 'fail';
   const hasFailedWrites = record.checks.some(
     ({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail',
   );
   return [
-    ...leading.map(({ message }) => sentence(message)),
+    ...soleFailures.map(({ message }) => sentence(message)),
     isFailed ? '' : unchecked,
     ...resultSentences(record),
     takeoverSentence(record),
@@ -83,13 +88,13 @@ export function verdictSentences(record: RunRecord): string[] {
     hasUntestedLocks(record) ? 'File locks were not tested, because NFS is not the main service.' : '',
     ...toleratedProblemsOf(record.final?.health ?? []).map(sentence),
     limitSentence(record),
-    ...applications.filter((each) => !leading.includes(each)).map(({ message }) => sentence(message)),
+    ...applications.filter((each) => !soleFailures.includes(each)).map(({ message }) => sentence(message)),
   ].filter((each) => each !== '');
 }
 
 /** Tells the stalls, the harm and any loop, with the most important first. */
 function resultSentences(record: RunRecord): string[] {
-  const check = leadingCheck(record);
+  const check = decidingCheck(record);
   const stalls = [...stallSentences(record), steppedInSentence(record)];
   const others = [
     ...harmSentences(record),
@@ -116,7 +121,7 @@ const outageChecks = ['no-failed-operation', 'served-when-owed', 'service-return
 function isStallFirst(record: RunRecord): boolean {
   const main = mainOutage(record);
   const hasCause = main?.isClean === false && main.causes.length > 0;
-  const check = leadingCheck(record);
+  const check = decidingCheck(record);
   if (check !== undefined)
     return (hasCause || (main?.unexplainedSeconds ?? 0) > 0) && outageChecks.includes(check.name);
   return harmSentences(record).length === 0 || (isDataSafe(record) && (failedStallCheck(record) || hasCause));
@@ -130,9 +135,9 @@ const isApplicationCheck = ({ name }: CheckResult): boolean =>
   name === 'own-client-works' || name === 'load-works';
 
 /**
- * Returns the failed check that a summary begins with, if neither a stall nor a loss explains the verdict.
+ * Returns the failed check that explains the verdict, if neither a stall nor harm to the data does.
  */
-function leadingCheck(record: RunRecord): CheckResult | undefined {
+function decidingCheck(record: RunRecord): CheckResult | undefined {
   if (record.broken !== null || failedStallCheck(record) || harmSentences(record).length > 0)
     return undefined;
   // The sentence about the stall already says what `clients-resume` has found.
@@ -156,7 +161,7 @@ export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary
     ['locks-kept', record.locks?.outcome === 'lost'],
     ['failover-seen', true],
     ['clients-resume', true],
-    [leadingCheck(record)?.name, true],
+    [decidingCheck(record)?.name, true],
   ]);
   const isInSummary = (check: CheckResult): boolean =>
     record.broken === null
@@ -178,7 +183,7 @@ const maxIncidents = 2;
 function incidentSentences(record: RunRecord): string[] {
   const main = record.broken === null ? mainOutage(record) : undefined;
   const lines = happeningsOf(runOf(record));
-  const needsFirstProblem = main === undefined || (main.isClean && leadingCheck(record) !== undefined);
+  const needsFirstProblem = main === undefined || (main.isClean && decidingCheck(record) !== undefined);
   const first = needsFirstProblem && twoActiveSeconds(record) === 0 ? lines.find(isTrouble) : undefined;
   const hasStory = storiesOf(record).some(({ isMain }) => isMain);
   const incidents = lines.filter(

@@ -86,23 +86,14 @@ export async function labRequest(
   const home = labsHome(context.cwd);
   const labs = await listLabs(home);
   const namedStack = await chosenStack(context, asked, config);
-  const running = labs.filter((lab) => lab.state === 'running');
-  const onlyRunningLab = running.length === 1 ? running[0] : undefined;
-  const namedLab = labs.find((lab) => lab.description.name === options.name);
-  const fallbackLab = namedStack === undefined ? (namedLab ?? onlyRunningLab) : undefined;
-  const chosen = namedStack ?? (fallbackLab && (await stackOfLab(fallbackLab, context)));
-  if (chosen === undefined) throw noStack();
-  const { stack } = chosen;
-  const name = checkedName(options.name ?? fallbackLab?.description.name ?? stack.name);
+  const { chosen, name } = await stackAndName(namedStack, options.name, labs, context);
   const resolved = resolveRequest(chosen, asked, config);
   const choice = await chooseProvider(context, name, askedProvider(options, context.env, config));
   const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
-  const existing = running.find((lab) => lab.description.name === name);
-  // `ownStack.plan` is a hash. It differs if the user's stack files now describe a different cluster.
+  const existing = labs.find((lab) => lab.state === 'running' && lab.description.name === name);
   const keepsSettings =
     existing !== undefined &&
-    existing.description.stack === stack.name &&
-    existing.description.ownStack?.plan === chosen.ownStack?.plan &&
+    isBuiltFrom(existing.description, chosen) &&
     requestsNoChange(asked, config, chosen);
   const { edition, settings: clusterSettings } = keepsSettings ? existing.description : resolved;
   const perRunSettings = Object.entries(resolved.settings).filter(([setting]) => isPerRun(setting));
@@ -115,6 +106,30 @@ export async function labRequest(
       value === resolved.settings[name] ? [] : `${name}=${value}`,
     ),
   };
+}
+
+/**
+ * Returns the stack and the name of the lab. If the user has named no stack, it is that of the named lab, or
+ * else of the only running one.
+ */
+async function stackAndName(
+  namedStack: ChosenStack | undefined,
+  name: string | undefined,
+  labs: readonly KnownLab[],
+  context: CliContext,
+): Promise<{ chosen: ChosenStack; name: string }> {
+  if (namedStack !== undefined)
+    return { chosen: namedStack, name: checkedName(name ?? namedStack.stack.name) };
+  const running = labs.filter(({ state }) => state === 'running');
+  const onlyRunningLab = running.length === 1 ? running[0] : undefined;
+  const lab = labs.find(({ description }) => description.name === name) ?? onlyRunningLab;
+  if (lab === undefined) throw noStack();
+  return { chosen: await stackOfLab(lab, context), name: checkedName(name ?? lab.description.name) };
+}
+
+/** `ownStack.plan` is a hash. It differs if the user's stack files now describe a different cluster. */
+function isBuiltFrom(description: LabDescription, { stack, ownStack }: ChosenStack): boolean {
+  return description.stack === stack.name && description.ownStack?.plan === ownStack?.plan;
 }
 
 /**

@@ -38,7 +38,7 @@ export function clientWaits(stall: Stall): Claim[] {
   const hasMetGrace = during(stall, { kind: 'grace-ended' }).some(({ atMs }) => atMs > back.atMs);
   // If nobody saw the client connect, its retry cannot be told from its wait for the grace period.
   if (later.length > 0 && accepted === undefined && hasMetGrace) {
-    const includes = [...(back.unobserved ?? []), reconnect.name];
+    const includes = [...back.unobserved, reconnect.name];
     return graceClaims(later, back.atMs, stall).map((claim, n) =>
       n > 0 ? claim : { ...claim, step: { ...claim.step, includes } },
     );
@@ -53,9 +53,8 @@ export function clientWaits(stall: Stall): Claim[] {
  * follows a takeover, and that a client's timers can account for: TCP doubles the time between its retries,
  * and NFS waits for `timeo`.
  */
-function isBeyondRetries({ atMs, unobserved }: ServiceBack, connectedMs: number, stall: Stall): boolean {
+function isBeyondRetries({ atMs, isAfterTakeover }: ServiceBack, connectedMs: number, stall: Stall): boolean {
   if (stall.measurement === undefined) return false;
-  const isAfterTakeover = unobserved !== undefined;
   if (!isAfterTakeover) return true;
   const timeoMs =
     stall.service?.protocol === 'nfs-append' ? 100 * (timeoOf(stall.settings) ?? defaultTimeo) : 0;
@@ -74,8 +73,10 @@ function clientStepsOf(stall: Stall): Step[] {
 
 interface ServiceBack {
   atMs: number;
-  /** Set after a takeover: its last steps, if their end was not observed. */
-  unobserved?: string[];
+  /** False if the service came back on the server that had it before, or without the steps of a takeover. */
+  isAfterTakeover: boolean;
+  /** The last steps of the takeover, if their end was not observed. */
+  unobserved: string[];
 }
 
 const recoverySigns: Pattern[] = [
@@ -93,42 +94,53 @@ function serviceBack(stall: Stall, connectedMs: number): ServiceBack | undefined
   const isPlausible = (atMs: number): boolean =>
     atMs >= stall.startMs && Math.max(failedMs, lastErrorMs) <= atMs + longWaitMs;
 
+  const afterTakeover = backAfterTakeover(stall);
+  if (afterTakeover !== undefined && isPlausible(afterTakeover.atMs)) return afterTakeover;
+  const atMs = [
+    lastMs(stall, connectedMs, ...recoverySigns),
+    // A resync and its handlers rarely hold writes up, so they only count if nothing else does.
+    lastMs(stall, connectedMs, { kind: 'resync-finished' }, { shows: 'handler-ended' }),
+    reachableAgainMs(stall, connectedMs),
+  ].find(isPlausible);
+  return atMs === undefined ? undefined : { atMs, isAfterTakeover: false, unobserved: [] };
+}
+
+/** Returns the end of the last takeover in the stall, if it is known. */
+function backAfterTakeover(stall: Stall): ServiceBack | undefined {
   const takeover = takeoversIn(stall).at(-1);
-  if (takeover !== undefined) {
-    const { claims, doneMs, unobserved } = followTakeover(takeover, stall);
-    const isComplete = unobserved.length === 0 || stall.endMs - doneMs <= longWaitMs;
-    // If only the client's return shows that the last step has ended, and that comes too late for the step,
-    // its end is not known.
-    const last = claims.at(-1);
-    const isEndKnown =
-      last?.event?.kind !== 'connection-accepted' || last.fromMs <= (claims.at(-2)?.toMs ?? takeover.fromMs);
-    if (isComplete && isEndKnown && isPlausible(doneMs)) return { atMs: doneMs, unobserved };
-  }
-  const lastSignMs = lastMs(stall, connectedMs, ...recoverySigns);
-  // A resync and its handlers rarely hold writes up, so they only count if nothing else does.
-  const resyncedMs = lastMs(stall, connectedMs, { kind: 'resync-finished' }, { shows: 'handler-ended' });
-  const backMs = [lastSignMs, resyncedMs].find(isPlausible);
-  if (backMs !== undefined) return { atMs: backMs };
-  // The client has learned the right MAC address, or has reset an attempt that the server had answered, and
-  // then backed off.
+  if (takeover === undefined) return undefined;
+  const { claims, doneMs, unobserved } = followTakeover(takeover, stall);
+  const isComplete = unobserved.length === 0 || stall.endMs - doneMs <= longWaitMs;
+  // If only the client's return shows that the last step has ended, and that comes too late for the step, its
+  // end is not known.
+  const last = claims.at(-1);
+  const isEndKnown =
+    last?.event?.kind !== 'connection-accepted' || last.fromMs <= (claims.at(-2)?.toMs ?? takeover.fromMs);
+  return isComplete && isEndKnown ? { atMs: doneMs, isAfterTakeover: true, unobserved } : undefined;
+}
+
+/**
+ * Returns when the client learned the right MAC address, or when it reset an attempt that the server had
+ * answered and then backed off; -Infinity if it did neither.
+ */
+function reachableAgainMs(stall: Stall, connectedMs: number): number {
   const resetMs = lastMs(stall, connectedMs - longWaitMs, { kind: 'connection-reset', node: stall.client });
   const hasBackedOff =
     nextMs(stall, resetMs, { kind: 'connection-attempt', node: stall.client }) > connectedMs - replyMs;
-  const reachedMs = Math.max(...staleArp(stall).map(({ toMs }) => toMs), hasBackedOff ? resetMs : -Infinity);
-  return isPlausible(reachedMs) ? { atMs: reachedMs } : undefined;
+  return Math.max(...staleArp(stall).map(({ toMs }) => toMs), hasBackedOff ? resetMs : -Infinity);
 }
 
-function retryClaims(step: Step, span: Span, { unobserved }: ServiceBack, stall: Stall): Claim[] {
+function retryClaims(step: Step, span: Span, back: ServiceBack, stall: Stall): Claim[] {
   const claim = { strength: 'step', isRoutine: true } as const;
   const lastSentMs = lastSegmentMs(step, span, stall);
   const retried = { fromMs: span.fromMs, toMs: lastSentMs };
-  const { setting, ...timer } = timerThatEnded(step, retried, unobserved !== undefined, stall);
+  const { setting, ...timer } = timerThatEnded(step, retried, back.isAfterTakeover, stall);
   const reconnect = {
     ...claim,
     ...retried,
     phase: 'reconnect',
     setting,
-    step: { ...timer, includes: unobserved ?? [] },
+    step: { ...timer, includes: back.unobserved },
   };
   const rest = { ...claim, fromMs: lastSentMs, toMs: span.toMs, phase: 'resume' };
   if (lengthOf(rest) === 0) return [reconnect];

@@ -17,7 +17,7 @@ import type { Client } from '../clients/prepare-client.ts';
 import { commonTimers, detectionMsOf } from '../servers/server-facts.ts';
 import { cautionsOf, holderCautions, notCheckedOf } from './cautions.ts';
 import type { Observations } from './observations.ts';
-import { describeTakeovers, takeoversOf, tenuresOf, withAcceptingServers } from './takeovers.ts';
+import { describeTakeovers, takeoversOf, heldRolesOf, withAcceptingServers } from './takeovers.ts';
 import { measuredPeriod, outagesIn, windowsOf } from './windows.ts';
 
 /**
@@ -36,7 +36,7 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
   ]
     .filter(({ atMs }) => atMs >= 0)
     .sort((a, b) => a.atMs - b.atMs);
-  const { exclusive: tenures, shared } = tenuresOf(reported, beganMs, durationMs);
+  const { exclusive: tenures, shared } = heldRolesOf(reported, beganMs, durationMs);
   const events = withAcceptingServers(reported, tenures);
   const acknowledgedMs = data.flatMap(({ samples }) =>
     samples.flatMap(({ error, endMs }) => (error === null ? endMs : [])),

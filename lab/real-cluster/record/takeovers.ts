@@ -6,7 +6,7 @@ import { holdingPeriodsOf } from '../../run/analysis/service-holders.ts';
 import type { Settings } from '../../stack.ts';
 
 /** Who held the address and the primary role. */
-export interface Tenures {
+export interface HeldRoles {
   exclusive: HoldingPeriod[];
   /**
    * What several servers held when the measurement began. That may be on purpose, as with anycast or with two
@@ -15,7 +15,7 @@ export interface Tenures {
   shared: HoldingPeriod[];
 }
 
-export function tenuresOf(events: readonly TimelineEvent[], beganMs: number, endMs: number): Tenures {
+export function heldRolesOf(events: readonly TimelineEvent[], beganMs: number, endMs: number): HeldRoles {
   const all = holdingPeriodsOf(events, endMs);
   const atStart = all.filter(({ fromMs, toMs }) => fromMs <= beganMs && toMs > beganMs);
   const isShared = ({ of, subject }: HoldingPeriod): boolean =>
@@ -43,16 +43,16 @@ interface SignsOfMove {
 }
 
 /**
- * Returns each time that another server got the service. An attempt counts only if a write succeeded
- * meanwhile. If lab did not see the previous server let go, that may still serve, unless the clients had an
- * outage.
+ * Returns each time that another server got the service. It counts only if a write succeeded while that
+ * server held it. A takeover is certain if the clients had an outage around it, or if lab saw the previous
+ * server give the service up. Otherwise it is doubtful, because the previous server may still be serving.
  */
 export function takeoversOf(
-  tenures: readonly HoldingPeriod[],
+  periods: readonly HoldingPeriod[],
   { beganMs, acknowledgedMs, outages, events }: SignsOfMove,
 ): Takeovers {
-  const sign = tenures.some(({ of }) => of === 'address') ? 'address' : 'replica';
-  const served = tenures.filter(
+  const sign = periods.some(({ of }) => of === 'address') ? 'address' : 'replica';
+  const served = periods.filter(
     ({ of, fromMs, toMs }) => of === sign && acknowledgedMs.some((ms) => ms > fromMs && ms < toMs),
   );
   const wasLostFromSight = ({ node, toMs }: HoldingPeriod): boolean =>
@@ -61,8 +61,8 @@ export function takeoversOf(
   for (const [n, { node: to, subject, fromMs: atMs }] of served.entries()) {
     const previous = served.slice(0, n).findLast((each) => each.subject === subject);
     const last = takeovers.seen.at(-1);
-    const isTold = last?.to === to && atMs - last.atMs < sameTakeoverMs;
-    if (atMs <= beganMs || previous?.node === to || isTold) continue;
+    const isSameTakeover = last?.to === to && atMs - last.atMs < sameTakeoverMs;
+    if (atMs <= beganMs || previous?.node === to || isSameTakeover) continue;
     const sinceMs = (previous?.toMs ?? atMs) - takeoverSlackMs;
     const hadOutage = outages.some(
       ({ startMs, endMs }) => endMs > sinceMs && startMs < atMs + takeoverSlackMs,
@@ -76,12 +76,12 @@ export function takeoversOf(
 /** A client cannot see which server has accepted its connection, but the holder of the address is known. */
 export function withAcceptingServers(
   events: readonly TimelineEvent[],
-  tenures: readonly HoldingPeriod[],
+  periods: readonly HoldingPeriod[],
 ): TimelineEvent[] {
   return events.map((event) => {
     if (event.kind !== 'connection-accepted') return event;
     const atMs = event.atMs + event.uncertaintyMs;
-    const holders = tenures.filter(
+    const holders = periods.filter(
       ({ of, fromMs, toMs }) => of === 'address' && fromMs <= atMs && atMs <= toMs,
     );
     const [node, other] = new Set(holders.map((holder) => holder.node));
@@ -155,7 +155,8 @@ function startSteps(to: string, { manager, events, stalls }: TakeoverEvidence): 
   const steps = reached.map(({ name, event }): Step => ({ name, ends: [{ kind: event.kind, node: to }] }));
   const ends = endsOfStart(to, manager, inStalls);
   if (ends.length === 0) return steps;
-  // An address that starts last would get the time of everything before it.
+  // If the address starts last, its step would get the time of all the unobserved resources before it. So it
+  // becomes part of the step `serve`.
   const isAddressLast = manager !== 'keepalived' && reached.at(-1)?.name === 'address';
   return [...(isAddressLast ? steps.slice(0, -1) : steps), { name: 'serve', ends }];
 }

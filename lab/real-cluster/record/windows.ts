@@ -63,11 +63,13 @@ export function windowsOf(
   const takeoverIn = ({ startMs, endMs }: Period): SeenTakeover | undefined =>
     takeovers.find(({ atMs }) => atMs > startMs - takeoverSlackMs && atMs < endMs + takeoverSlackMs);
   const lengthOf = ({ startMs, endMs }: Period): number => endMs - startMs;
-  const notable = outagesIn(data, measured)
-    .sort((a, b) => lengthOf(b) - lengthOf(a))
-    .filter(
-      (each, n) => n === 0 || lengthOf(each) > 1000 * toleratedSeconds || takeoverIn(each) !== undefined,
-    )
+  const longestFirst = outagesIn(data, measured).sort((a, b) => lengthOf(b) - lengthOf(a));
+  const isNotable = (outage: Period): boolean =>
+    outage === longestFirst[0] ||
+    lengthOf(outage) > 1000 * toleratedSeconds ||
+    takeoverIn(outage) !== undefined;
+  const notable = longestFirst
+    .filter(isNotable)
     .slice(0, maxWindows)
     .sort((a, b) => a.startMs - b.startMs);
   const outages = notable.length > 0 ? notable : [measured];

@@ -126,13 +126,27 @@ const changesToNode: Partial<Record<string, Change>> = {
   'server-rebooted': (server) => {
     losePower(server, 'unreachable');
   },
-  'contact-regained': (server) => (server.power = 'up'),
-  'quorum-lost': (server) => (server.lostQuorum = true),
-  'quorum-acquired': (server) => (server.lostQuorum = false),
-  'became-master': (server) => Object.assign(server, { started: true, joining: null }),
-  'became-backup': (server) => (server.joining = null),
-  'monitor-ended': (server) => (server.watched = false),
-  'takeover-begun': (server) => Object.assign(server, { busy: ['takeover'], started: true, joining: null }),
+  'contact-regained': (server) => {
+    server.power = 'up';
+  },
+  'quorum-lost': (server) => {
+    server.lostQuorum = true;
+  },
+  'quorum-acquired': (server) => {
+    server.lostQuorum = false;
+  },
+  'became-master': (server) => {
+    Object.assign(server, { started: true, joining: null });
+  },
+  'became-backup': (server) => {
+    server.joining = null;
+  },
+  'monitor-ended': (server) => {
+    server.watched = false;
+  },
+  'takeover-begun': (server) => {
+    Object.assign(server, { busy: ['takeover'], started: true, joining: null });
+  },
   // heartbeat does not log the end of a script or of a resource release, so clear `busy` on all servers.
   'takeover-complete': (server, _event, { servers }) => {
     for (const each of Object.values(servers)) each.busy = [];
@@ -143,11 +157,15 @@ const changesToNode: Partial<Record<string, Change>> = {
   'resource-started': markFinished,
   'resource-stopped': markFinished,
   'resource-failed': markFinished,
-  mounted: (server, { subject = '' }) => (server.mounted ||= subject.startsWith('drbd')),
-  unmounted: (server, { subject = '' }) =>
-    subject.startsWith('drbd') && Object.assign(server, { mounted: false, serves: false }),
-  'address-added': (server, { subject = '' }) =>
-    (server.addresses = [...without(server.addresses, subject), subject]),
+  mounted: (server, { subject = '' }) => {
+    server.mounted ||= subject.startsWith('drbd');
+  },
+  unmounted: (server, { subject = '' }) => {
+    if (subject.startsWith('drbd')) Object.assign(server, { mounted: false, serves: false });
+  },
+  'address-added': (server, { subject = '' }) => {
+    server.addresses = [...without(server.addresses, subject), subject];
+  },
   'address-removed': (server, { subject }) => {
     server.serves &&= !server.addresses.includes(subject ?? '');
     server.addresses = without(server.addresses, subject);
@@ -160,7 +178,9 @@ const changesToNode: Partial<Record<string, Change>> = {
 
 /** How each kind of event changes the server named in its `subject`, e.g. the peer that was declared dead. */
 const changesToSubject: Partial<Record<string, Change>> = {
-  'peer-dead': (server) => (server.declaredDead = true),
+  'peer-dead': (server) => {
+    server.declaredDead = true;
+  },
   'peer-active': (server, { node = '' }, { servers }) => {
     Object.assign(server, {
       declaredDead: false,
@@ -172,8 +192,12 @@ const changesToSubject: Partial<Record<string, Change>> = {
     for (const each of both)
       if (each.power === 'up' || each.power === 'unreachable') each.joining = isRunning ? null : 'met';
   },
-  'fence-asked': (server) => (server.fencing ??= 'asked'),
-  'fence-confirmed': (server) => (server.fencing = null),
+  'fence-asked': (server) => {
+    server.fencing ??= 'asked';
+  },
+  'fence-confirmed': (server) => {
+    server.fencing = null;
+  },
   'fence-failed': (server) => {
     server.fenceFailures += 1;
     // Clear the request if the server does not count as dead, e.g. because it has rejoined in the meantime.
@@ -183,8 +207,9 @@ const changesToSubject: Partial<Record<string, Change>> = {
     Object.assign(server, { fencing: null, declaredDead: true });
     losePower(server, action === 'off' || server.faults.includes('power-off') ? 'down' : 'booting');
   },
-  'powered-on': (server) =>
-    server.power === 'down' && !server.faults.includes('power-off') && (server.power = 'booting'),
+  'powered-on': (server) => {
+    if (server.power === 'down' && !server.faults.includes('power-off')) server.power = 'booting';
+  },
 };
 
 function updateReplica(server: ServerState, { source, kind, subject = '', drbd = {} }: TimelineEvent): void {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { WriterData } from '../../../lab/probe.ts';
-import { takeoversOf, tenuresOf } from '../../../lab/real-cluster/record/takeovers.ts';
+import { takeoversOf, heldRolesOf } from '../../../lab/real-cluster/record/takeovers.ts';
 import { measuredPeriod, windowsOf } from '../../../lab/real-cluster/record/windows.ts';
 import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import type { SeenTakeover } from '../../../lab/results/measurement.ts';
@@ -72,7 +72,7 @@ describe('the takeovers of a measurement', () => {
     events: TimelineEvent[],
     outages = [{ startMs: 5000, endMs: 20_000 }],
   ) => {
-    const { exclusive } = tenuresOf([event(0, 'x', 'address-added'), ...events], 2000, 100_000);
+    const { exclusive } = heldRolesOf([event(0, 'x', 'address-added'), ...events], 2000, 100_000);
     const acknowledgedMs = acknowledgedSeconds.map((seconds) => 1000 * seconds);
     return takeoversOf(exclusive, { beganMs: 2000, acknowledgedMs, outages, events });
   };
@@ -99,7 +99,7 @@ describe('the takeovers of a measurement', () => {
   });
 
   it('do not follow an address that two servers have from the start, but say so', () => {
-    const { exclusive, shared } = tenuresOf(
+    const { exclusive, shared } = heldRolesOf(
       [event(0, 'x', 'address-added'), event(1, 'y', 'address-added')],
       2000,
       9000,

@@ -47,8 +47,10 @@ const inEffect = ({ tracked }: Router): Tracked[] =>
  */
 export function priorityOf(router: Router, failed: readonly Part[]): number {
   if (router.priority === ownerPriority) return ownerPriority;
+  const counts = (tracked: Tracked): boolean =>
+    tracked.weight < 0 ? hasFailed(router, tracked, failed) : !hasFailed(router, tracked, failed);
   const total = inEffect(router)
-    .filter((tracked) => hasFailed(router, tracked, failed) === tracked.weight < 0)
+    .filter(counts)
     .reduce((sum, { weight }) => sum + weight, router.priority);
   return Math.min(Math.max(total, 1), ownerPriority - 1);
 }
@@ -143,14 +145,18 @@ export function settle(election: Election, from: readonly Masters[]): Masters[] 
   // The loop also visits the states that it adds.
   for (const [key, masters] of states) {
     if (states.size > maxStates) throw new UndecidedError();
-    successors.set(key, successorsOf(masters, election).map(keyOf));
-    const possible = successorsOf(masters, election, disturbedAmong(masters, election.failed));
-    for (const each of possible) states.set(keyOf(each), each);
+    // A disturbed master may fall silent, but need not. So the search follows the moves that its silence
+    // allows, but a state is at rest as soon as no move is forced.
+    const forcedMoves = successorsOf(masters, election);
+    const possibleMoves = successorsOf(masters, election, disturbedAmong(masters, election.failed));
+    successors.set(key, forcedMoves.map(keyOf));
+    for (const each of possibleMoves) states.set(keyOf(each), each);
   }
   if (!canAlwaysRest(successors)) throw new UndecidedError();
   return [...states].filter(([key]) => successors.get(key)?.length === 0).map(([, masters]) => masters);
 }
 
+/** Returns true if some sequence of moves leads from every state to one that has no move. */
 function canAlwaysRest(successors: ReadonlyMap<string, readonly string[]>): boolean {
   const restless = new Map(successors);
   let before = Infinity;
