@@ -1,4 +1,4 @@
-import { exitCode, InterruptedError, messageOf } from '../../util/errors.ts';
+import { exitCode, InterruptedError, messageOf, UsageError } from '../../util/errors.ts';
 import { hostArch } from '../../machines/host/architecture.ts';
 import type { ProviderChoice } from '../../machines/host/candidates.ts';
 import { capacityOf, kvmDevice, neededMemoryMib } from '../../machines/host/capacity.ts';
@@ -17,9 +17,9 @@ import { labsHome } from '../../run/lab-folder.ts';
 import { named } from '../../util/input/did-you-mean.ts';
 import type { Progress } from '../../util/progress.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
-import { askedProvider } from '../labs/config.ts';
+import { askedProvider, configFile, readConfig, type LabConfig } from '../labs/config.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { layoutOf, painter, printColoured, printJson, table } from '../output.ts';
+import { layoutOf, painter, printColoured, printJson, printNote, table } from '../output.ts';
 import { providers, stacks } from '../registry.ts';
 import { withProgress } from '../terminal/progress.ts';
 
@@ -37,7 +37,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('--fix', 'install missing packages (as root on Debian and Ubuntu; otherwise print the command)')
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
-      const asked = askedProvider(options, context.env, {});
+      const asked = askedProvider(options, context.env, await usableConfig(context));
       if (asked !== undefined) named('provider', asked.name, providers); // Refuses an unknown name.
       const findings = await withProgress(context, options, async (progress) => {
         const { env, signal } = context;
@@ -63,6 +63,17 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         );
       if (!ready) context.exitWith(exitCode.unavailable);
     });
+}
+
+/** The host can be checked even if lab.yaml has a mistake. */
+async function usableConfig(context: CliContext): Promise<Pick<LabConfig, 'provider'>> {
+  try {
+    return await readConfig(context.cwd);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    printNote(context, `note: the provider in ${configFile} was not checked: ${error.message}`);
+    return {};
+  }
 }
 
 export async function inspectHost(
