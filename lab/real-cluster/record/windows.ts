@@ -74,7 +74,8 @@ export function windowsOf(
     .sort((a, b) => a.startMs - b.startMs);
   const outages = notable.length > 0 ? notable : [measured];
   const borderBefore = (n: number): number => {
-    const [previous, next] = [outages[n - 1], outages[n]];
+    const previous = outages[n - 1];
+    const next = outages[n];
     if (previous === undefined) return measured.startMs;
     return next === undefined ? measured.endMs : Math.round((previous.endMs + next.startMs) / 2);
   };
