@@ -88,7 +88,9 @@ export function whyRealDiffers(
 function largestDifferences(phases: readonly PhaseChange[]): { label: string; seconds: number }[] {
   const sums = new Map<string, number>();
   for (const { name, beforeSeconds, nowSeconds } of phases) {
-    const label = workPhases.includes(name) ? 'Starting the service' : `The phase “${phaseLabel(name)}”`;
+    const label = workPhases.includes(name)
+      ? 'Together, the steps that start the service'
+      : `The phase “${phaseLabel(name)}”`;
     sums.set(label, (sums.get(label) ?? 0) + (nowSeconds ?? 0) - (beforeSeconds ?? 0));
   }
   return [...sums]
