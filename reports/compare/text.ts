@@ -31,7 +31,7 @@ function runBlocks(comparison: RunComparison, width: number, paint: Paint): stri
   return [
     [...runHead('A', a, width, paint), ...runHead('B', b, width, paint)],
     warningLines(comparison.warnings, width, paint),
-    firstDifferenceLines(comparison.parting, width),
+    isExpectedToDiffer(comparison) ? [] : firstDifferenceLines(comparison.parting, width),
     ...windows.map((window) => windowLines(window, paint)),
     dataAndLockLines(comparison),
     errors.length === 0 ? [] : aligned([['errors', 'A', 'B'], ...errorRows]),
@@ -44,6 +44,11 @@ function runBlocks(comparison: RunComparison, width: number, paint: Paint): stri
         ),
     titled('Different versions', differenceLines(versions, width), paint),
   ];
+}
+
+/** Clusters with other settings differ from their first moment, so their first different event says nothing. */
+function isExpectedToDiffer({ settings, parting }: RunComparison): boolean {
+  return settings.length > 0 && parting !== 'identical';
 }
 
 function runHead(side: string, run: RunSide, width: number, paint: Paint): string[] {

@@ -87,6 +87,19 @@ describe('two runs side by side', () => {
     expect(compareRuns(asIs, asIs).parting).to.equal(null);
   });
 
+  it('do not show the first different event if the settings differ, but do say if nothing changed', () => {
+    const of = (changes: Partial<RunRecord>): ComparedRun => {
+      const virtual = exampleRecord({ accelerator: 'virtual', ...changes });
+      return { record: virtual, summary: summaryOf(virtual, null) };
+    };
+    const settings = { ...record.settings, deadtime: 4 };
+    const shorter = compareRuns(of({}), of({ settings, events: record.events.slice(0, 2) }));
+    expect(shorter.parting).to.include({ b: null });
+    expect(renderComparison(shorter, plain)).not.to.include('The events are the same');
+    const unaffected = compareRuns(of({}), of({ settings }));
+    expect(renderComparison(unaffected, plain)).to.include('The runs are identical:');
+  });
+
   it('differ phase by phase, with what governs it', () => {
     const { windows, settings, versions, errors } = compareRuns(asIs, slowed(17));
     expect(windows[0]?.stall).to.deep.equal({ a: 28.412, b: 45.412, difference: 17 });
