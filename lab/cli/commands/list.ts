@@ -109,7 +109,7 @@ async function listingOf(topic: Topic, context: CliContext, asked: ListRequest):
         providers.map(({ name, title }) => ({ name, title, capabilities: [...providerCapabilities[name]] })),
       );
     case 'settings':
-      return plain(settingRows(await loadStack(context, asked.stack)));
+      return settingListing(await loadStack(context, asked.stack));
     case 'labs': {
       const labs = await (await import('../labs/known-labs.ts')).listLabs(labsHome(context.cwd));
       return plain(
@@ -126,15 +126,24 @@ function faultRows({ name, summary, options }: NamedFault): Row[] {
   ];
 }
 
-function settingRows(stack: Stack): Row[] {
+/** The table has a column of defaults for each edition, or a single one. JSON always has both editions. */
+function settingListing(stack: Stack): Listing {
   const listed = stack.settings.filter(({ isOptional, defaults }) => !isOptional || defaults.current !== '');
-  return [...listed, ...applicationSettings].map(({ name, unit, defaults, description }) => ({
+  const data = [...listed, ...applicationSettings].map(({ name, unit, defaults, description }) => ({
     name,
     unit: unit ?? '',
     current: defaults.current,
     period: defaults.period,
     description,
   }));
+  if (stack.editions.includes('period')) return { data, rows: data };
+  const rows = data.map(({ name, unit, current, description }) => ({
+    name,
+    unit,
+    default: current,
+    description,
+  }));
+  return { data, rows };
 }
 
 /** All stacks with their latest results; records that cannot be read are reported on stderr. */

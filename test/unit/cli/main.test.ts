@@ -71,6 +71,15 @@ describe('lab list', () => {
       expect(rows.find((row) => row.name === 'deadtime')).to.include({ unit: 's', current: 10, period: 10 });
     }));
 
+  it('has a column for the period edition only if the stack has that edition', () =>
+    inFolder(async (folder) => {
+      const tableOf = async (stack: string) => (await runLab(folder, ['list', 'settings', stack])).stdout;
+      expect(await tableOf('heartbeat-sarge')).to.match(/^name +unit +current +period +description\n/);
+      expect(await tableOf('pacemaker-nfs')).to.match(
+        /^name +unit +default +description\ntoken +ms +3000 +How/,
+      );
+    }));
+
   it('lists a run whose record is damaged with the reason', () =>
     inFolder(async (folder) => {
       await mkdir(join(folder, 'lab-results', 'r1'), { recursive: true });
