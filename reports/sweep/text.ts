@@ -21,7 +21,7 @@ export function renderSweep(sweep: Sweep, options: Layout): string {
 }
 
 function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string[] {
-  const figures = ['median', 'worst', 'spread', 'predicted min', 'predicted', 'predicted range'];
+  const figures = ['median', 'worst', 'spread', 'timers alone', 'predicted', 'predicted range'];
   const head = [...axes.map((axis) => axis.name), 'pass', 'fail', 'unknown', ...figures, ''];
   const rows = cells.map((cell) => {
     const window = cell.windows.find((each) => each.name === name);
