@@ -29,7 +29,14 @@ export interface WindowSummary {
   open: number;
   /** The number of runs whose stall was outside the prediction. */
   surprising: number;
-  phases: { name: string; seconds: Distribution | null; unobserved: number }[];
+  phases: PhaseSummary[];
+}
+
+export interface PhaseSummary {
+  name: string;
+  /** The lengths in the runs that had this phase; null if its end was never observed. */
+  seconds: Distribution | null;
+  unobserved: number;
 }
 
 /**
@@ -76,15 +83,20 @@ export function seedsOf(records: readonly RunRecord[]): number[] {
 
 function windowSummary(name: string, windows: readonly Window[]): WindowSummary {
   const stalled = windows.filter((window) => window.stallSeconds !== null);
-  const phases = stalled.flatMap((window) => summedByName(window.phases));
   return {
     name,
     stallSeconds: distributionOf(stalled.map((window) => window.stallSeconds ?? 0)),
     open: stalled.filter(isStallUnfinished).length,
     surprising: stalled.filter(isSurprising).length,
-    phases: [...groupBy(phases, (each) => each.name)].map(([phase, group]) => {
-      const seconds = group.flatMap((each) => each.seconds ?? []);
-      return { name: phase, seconds: distributionOf(seconds), unobserved: group.length - seconds.length };
-    }),
+    phases: summarisePhases(stalled),
   };
+}
+
+/** Summarises the phases of the same window in several runs. */
+export function summarisePhases(windows: readonly Window[]): PhaseSummary[] {
+  const phases = windows.flatMap((window) => summedByName(window.phases));
+  return [...groupBy(phases, (each) => each.name)].map(([name, group]) => {
+    const seconds = group.flatMap((each) => each.seconds ?? []);
+    return { name, seconds: distributionOf(seconds), unobserved: group.length - seconds.length };
+  });
 }

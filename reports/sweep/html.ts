@@ -1,5 +1,6 @@
 import { count, counted, namedValues } from '../../lab/util/text/counted.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
+import { differingPhases, differingPhasesTitle } from './differing-phases.ts';
 import { sweepTitle, type Sweep, type SweptCell, type SweptWindow } from './sweep.ts';
 import { figureCells } from './text.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
@@ -37,7 +38,17 @@ function windowSection(sweep: Sweep, name: string): Html {
   return h`<section aria-labelledby="${id}"><h2 id="${id}">Stall in ${name}</h2>
 ${sweepCharts(sweep, name)}
 ${chartLegend}
-${table(`Stall in ${name}`, head, rows, { numeric })}</section>`;
+${table(`Stall in ${name}`, head, rows, { numeric })}
+${phaseTable(sweep, name)}</section>`;
+}
+
+function phaseTable(sweep: Sweep, windowName: string): Html {
+  const phases = differingPhases(sweep, windowName, '–');
+  if (phases === undefined) return h``;
+  const { head, rows } = phases;
+  const numeric = [...head.keys()].slice(sweep.axes.length);
+  return h`<h3>${differingPhasesTitle}</h3>
+${table(`Phases that differ in ${windowName}`, head, rows, { numeric })}`;
 }
 
 function cellRow(cell: SweptCell, name: string, { axes }: Sweep): Content[] {

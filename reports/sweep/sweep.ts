@@ -7,7 +7,7 @@ import { distributionOf, type Distribution } from '../../lab/util/statistics.ts'
 import { countVerdicts, shownVerdict, isStallUnfinished } from '../run/verdict.ts';
 import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
-import { seedsOf } from '../repeats/repeats.ts';
+import { seedsOf, summarisePhases, type PhaseSummary } from '../repeats/repeats.ts';
 
 type Value = string | number | boolean;
 
@@ -43,6 +43,8 @@ export interface SweptWindow {
    */
   measured: { id: string; seconds: number; open: boolean; verdict: Verdict; standing: Standing }[];
   distribution: Distribution | null;
+  /** The phases of the measured stalls. */
+  phases: PhaseSummary[];
   /** The stall predicted for the first run of the combination. */
   predicted: NonNullable<Window['prediction']> | null;
   /** The budget of the first run. In virtual time, those of the other runs can differ. */
@@ -116,19 +118,21 @@ function cellOf(at: Record<string, Value>, records: readonly RunRecord[]): Swept
 }
 
 function windowOf(name: string, ofRuns: readonly { run: RunRecord; window: Window }[]): SweptWindow {
-  const measured = ofRuns
-    .filter(({ run, window }) => shownVerdict(run) !== 'unknown' && window.stallSeconds !== null)
-    .map(({ run, window }) => ({
-      id: run.id,
-      seconds: window.stallSeconds ?? 0,
-      open: isStallUnfinished(window),
-      verdict: shownVerdict(run),
-      standing: standingOf(window),
-    }));
+  const stalled = ofRuns.filter(
+    ({ run, window }) => shownVerdict(run) !== 'unknown' && window.stallSeconds !== null,
+  );
+  const measured = stalled.map(({ run, window }) => ({
+    id: run.id,
+    seconds: window.stallSeconds ?? 0,
+    open: isStallUnfinished(window),
+    verdict: shownVerdict(run),
+    standing: standingOf(window),
+  }));
   return {
     name,
     measured,
     distribution: distributionOf(measured.map((each) => each.seconds)),
+    phases: summarisePhases(stalled.map(({ window }) => window)),
     predicted: ofRuns[0]?.window.prediction ?? null,
     budgetSeconds: ofRuns[0]?.window.budget.seconds ?? 0,
   };

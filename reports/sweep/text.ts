@@ -2,6 +2,7 @@ import { printable } from '../../lab/util/text/printable.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
+import { differingPhases, differingPhasesTitle } from './differing-phases.ts';
 import { sweepTitle, type Sweep, type SweptWindow } from './sweep.ts';
 import { aligned, paragraphs, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
 import { seriesTitle } from '../repeats/text.ts';
@@ -16,7 +17,10 @@ export function renderSweep(sweep: Sweep, options: Layout): string {
       wrap(`${namedValues(cell.at, ' ')}: infrastructure failure: ${why}`, width),
     ),
   );
-  const tables = sweep.windows.map((name) => windowTable(name, sweep, paint));
+  const tables = sweep.windows.flatMap((name) => [
+    windowTable(name, sweep, paint),
+    phaseTable(name, sweep, paint),
+  ]);
   return paragraphs([[head, printable(sweepTitle(sweep))], ...tables, broken]);
 }
 
@@ -37,6 +41,13 @@ function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string
   });
   const [headLine = '', ...lines] = aligned([head, ...rows]);
   return [paint('bold', printable(name)), paint('dim', headLine), ...lines];
+}
+
+function phaseTable(windowName: string, sweep: Sweep, paint: Paint): string[] {
+  const phases = differingPhases(sweep, windowName, '-');
+  if (phases === undefined) return [];
+  const [headLine = '', ...lines] = aligned([phases.head, ...phases.rows]);
+  return [differingPhasesTitle, paint('dim', headLine), ...lines];
 }
 
 /**
