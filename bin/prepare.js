@@ -4,9 +4,23 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { compile, removeOrphans } from './compile.js';
+import { ensureDependencies } from './dependencies.js';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
+
+// npm packs a checkout without installing anything, but a package needs the compiler and the type
+// declarations.
+if (['pack', 'publish'].includes(process.env.npm_command)) {
+  // With `npm pack --dry-run`, the installation would inherit that flag.
+  delete process.env.npm_config_dry_run;
+  const failure = await ensureDependencies(folder, { withDevelopment: true });
+  if (failure !== undefined) {
+    process.stderr.write(`error: ${failure.message}\nhint: ${failure.hint}\n`);
+    process.exit(failure.exitCode);
+  }
+}
+
+const { compile, removeOrphans } = await import('./compile.js');
 await compile(folder);
 removeOrphans(folder);
 

@@ -53,6 +53,27 @@ describe('the package', function () {
     await rm(folder, { recursive: true, force: true });
   });
 
+  /** The files of this checkout, without anything that was installed or compiled. */
+  async function freshCheckout(name: string): Promise<string> {
+    const copy = join(folder, name);
+    await mkdir(copy);
+    const listed = await run(checkout, 'git', [
+      'ls-files',
+      '--cached',
+      '--others',
+      '--exclude-standard',
+      '-z',
+    ]);
+    // Git still lists a file that was deleted, but not committed.
+    for (const file of new Set(
+      listed.split('\0').filter((each) => each !== '' && existsSync(join(checkout, each))),
+    )) {
+      await mkdir(dirname(join(copy, file)), { recursive: true });
+      await copyFile(join(checkout, file), join(copy, file));
+    }
+    return copy;
+  }
+
   /** An empty project with lab installed in it. */
   async function projectWith(name: string, source: string): Promise<string> {
     const project = join(folder, name);
@@ -70,9 +91,10 @@ describe('the package', function () {
     expect(await lab('plan', 'heartbeat-sarge')).to.match(/^# .*\n[^]*drbd/);
   }
 
-  it('has what users need, and no tests', async () => {
+  it('is packed in a fresh checkout, and has what users need, and no tests', async () => {
+    const fresh = await freshCheckout('fresh');
     const [packed] = JSON.parse(
-      await run(checkout, 'npm', ['pack', '--json', '--pack-destination', folder]),
+      await run(fresh, 'npm', ['pack', '--prefer-offline', '--json', '--pack-destination', folder]),
     ) as [{ filename: string; files: { path: string }[] }];
     const files = packed.files.map(({ path }) => path);
     expect(files).to.include.members([
@@ -108,22 +130,7 @@ describe('the package', function () {
   });
 
   it('works after an installation from a Git repository', async () => {
-    const repository = join(folder, 'repository');
-    await mkdir(repository);
-    const listed = await run(checkout, 'git', [
-      'ls-files',
-      '--cached',
-      '--others',
-      '--exclude-standard',
-      '-z',
-    ]);
-    // Git still lists a file that was deleted, but not committed.
-    for (const file of new Set(
-      listed.split('\0').filter((each) => each !== '' && existsSync(join(checkout, each))),
-    )) {
-      await mkdir(dirname(join(repository, file)), { recursive: true });
-      await copyFile(join(checkout, file), join(repository, file));
-    }
+    const repository = await freshCheckout('repository');
     await run(repository, 'git', ['init', '--quiet']);
     await run(repository, 'git', ['add', '--all']);
     const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
