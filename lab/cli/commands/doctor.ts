@@ -162,10 +162,11 @@ function renderDiagnosis(
     .filter((row) => row.mend !== '' && !diagnosis.installable.some((each) => each.name.endsWith(row.what)))
     .map((row) => `  ${row.what}: ${row.mend}`);
   if (diagnosis.installable.length > 0) fixes.unshift(`  ${installCommandFor(diagnosis.installable, host)}`);
+  const fixesTitle = diagnosis.ready ? 'Hints:' : 'To fix:';
   return [
     paint('bold', heading),
     ...coloured,
-    ...(fixes.length === 0 ? [] : ['', 'To fix:', ...fixes]),
+    ...(fixes.length === 0 ? [] : ['', fixesTitle, ...fixes]),
     '',
     conclusionOf(diagnosis, asked),
     ...(refusal === undefined ? [] : ["'lab audit' and twins cannot run here until namespaces are allowed."]),
