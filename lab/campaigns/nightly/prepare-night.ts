@@ -1,6 +1,5 @@
 import { randomInt } from 'node:crypto';
 import type { Provider } from '../../provider.ts';
-import { isVirtual } from '../../results/host-class.ts';
 import { isRunOf, type Night, type NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { resolveSettings } from '../../stack/settings.ts';
@@ -29,6 +28,8 @@ export interface NewNight {
   choice: NightOverrides;
   shard: Shard | null;
   seed: number | undefined;
+  /** Also true if the kind of time is not known yet, e.g. on a host that has never started a machine. */
+  mayRunInVirtualTime: boolean;
   maxStallSeconds: number | undefined;
 }
 
@@ -38,15 +39,16 @@ export interface NewNight {
  */
 const virtualSeed = 1;
 
-export function seedOfNight(hostClass: string): number {
-  return isVirtual(hostClass) ? virtualSeed : randomInt(2 ** 32);
+/** A fixed seed does no harm in real time, but a new one in virtual time leaves nothing to compare with. */
+export function seedOfNight({ mayRunInVirtualTime }: Pick<NewNight, 'mayRunInVirtualTime'>): number {
+  return mayRunInVirtualTime ? virtualSeed : randomInt(2 ** 32);
 }
 
 /** @throws UsageError for a mistake in nightly.yaml or on the command line */
 export async function newNight(
   host: NightHost,
   provider: Provider,
-  { loadedConfig, choice, shard, seed: givenSeed, maxStallSeconds }: NewNight,
+  { loadedConfig, choice, shard, seed: givenSeed, mayRunInVirtualTime, maxStallSeconds }: NewNight,
 ): Promise<PreparedNight> {
   const { cells: all, without } = nightMatrix(loadedConfig, choice, { ...host, provider });
   if (all.length === 0)
@@ -60,7 +62,7 @@ export async function newNight(
   const ownCells = shard === null ? allCells : (splitCells(allCells, shard.of)[shard.index - 1] ?? []);
   const cells = all.filter(({ cell }) => ownCells.includes(cell));
   const plan = await planNight(host, cells, provider, await openStore(host.out).summaries());
-  const seed = givenSeed ?? seedOfNight(plan.hostClass);
+  const seed = givenSeed ?? seedOfNight({ mayRunInVirtualTime });
   const night = nightOf(plan, provider, { seed, shard, maxStallSeconds });
   return { night, plan, provider, without };
 }

@@ -157,8 +157,16 @@ async function prepareNight(
     return { prepared, why };
   }
   if (resume === undefined) {
-    const { provider, choice } = await nightProvider(context, options, request.loadedConfig.config.provider);
-    return { prepared: await newNight(host, provider, request), why: choice.why };
+    const { provider, choice, time } = await nightProvider(
+      context,
+      options,
+      request.loadedConfig.config.provider,
+    );
+    // The jobs of a CI system run on other hosts, whose kind of time may differ from that of this one.
+    const isForCiJobs = options.format === 'github' || options.format === 'gitlab';
+    const knownTime = isForCiJobs ? options.time : time;
+    const mayRunInVirtualTime = provider.name === 'qemu' && knownTime !== 'real';
+    return { prepared: await newNight(host, provider, { ...request, mayRunInVirtualTime }), why: choice.why };
   }
   const prepared = await resumedNight(host, resume === true ? undefined : resume, openProvider);
   return { prepared, why: `${prepared.night.id} was started on it` };

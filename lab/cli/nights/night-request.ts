@@ -5,7 +5,7 @@ import { labsHome } from '../../run/lab-folder.ts';
 import { checkedUrl, defaultNight, nightlyFile, readNightConfig } from '../../campaigns/nightly/config.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';
-import type { Provider } from '../../provider.ts';
+import type { LabTime, Provider } from '../../provider.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, readConfig, askedProvider } from '../labs/config.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
@@ -20,7 +20,7 @@ import { stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
 
 /** The settings of a night, merged from the command line, the environment and nightly.yaml. */
-export interface NightRequest extends NewNight {
+export interface NightRequest extends Omit<NewNight, 'mayRunInVirtualTime'> {
   /** Absolute path of the results folder. */
   out: string;
   budgetSeconds: number | undefined;
@@ -66,13 +66,13 @@ function listOf(text: string | undefined, flag: string): string[] | undefined {
 
 /**
  * Opens the provider named by `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, or else the best provider
- * on this host.
+ * on this host. `time` is undefined if it is not known whether the machines will run in virtual time.
  */
 export async function nightProvider(
   context: CliContext,
   options: GlobalOptions,
   fromNightlyYaml: string | undefined,
-): Promise<{ provider: Provider; choice: ProviderChoice }> {
+): Promise<{ provider: Provider; choice: ProviderChoice; time: LabTime | undefined }> {
   const labConfig = await readConfig(context.cwd);
   const choice =
     askedProvider(options, context.env, {}) ??
@@ -91,7 +91,7 @@ export async function nightProvider(
     time,
     ...providerSettings(labConfig),
   });
-  return { provider, choice };
+  return { provider, choice, time };
 }
 
 /**

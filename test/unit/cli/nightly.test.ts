@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { execa } from 'execa';
 import { mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -16,6 +17,7 @@ import { expectGolden } from '../../golden.ts';
 import { refusals } from './refusals.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
+const bin = join(import.meta.dirname, '../../../bin/lab.js');
 const qemu = ['nightly', '--provider', 'qemu'];
 const small = ['--stacks', 'heartbeat-sarge', '--scenarios', 'hard-halt,link-flap'];
 
@@ -159,6 +161,31 @@ describe('lab nightly --list', () => {
       ]);
       expect(JSON.parse(part.stdout)).to.deep.include({ shard: { index: 1, of: 3 }, budgetSeconds: 7200 });
     }));
+
+  describe('keeps the seed from night to night, unless the time is known to be real', function () {
+    this.timeout(60_000);
+
+    /** Plans a night on a host without QEMU, which cannot tell which kind of time it will have. */
+    const seedOf = (...words: string[]) =>
+      inFolder(async (folder) => {
+        const { stdout } = await execa(process.execPath, [bin, ...qemu, '--list', ...small, ...words], {
+          cwd: folder,
+          env: { PATH: folder, XDG_CACHE_HOME: join(folder, 'cache') },
+        });
+        return /(?:--seed |"seed": ?)(\d+)/.exec(stdout)?.[1];
+      });
+
+    it('on a host that has not run a machine yet', async () => {
+      expect(await seedOf('--json')).to.equal('1');
+      expect(await seedOf('--json', '--time', 'real')).to.match(/^\d{2,}$/);
+    });
+
+    it('in the jobs for other hosts', async () => {
+      expect(await seedOf('--format', 'github')).to.equal('1');
+      expect(await seedOf('--format', 'gitlab')).to.equal('1');
+      expect(await seedOf('--format', 'gitlab', '--time', 'real')).to.match(/^\d{2,}$/);
+    });
+  });
 
   it('gives GitLab a child pipeline with a job for each lab', () =>
     inFolder(async (folder) => {

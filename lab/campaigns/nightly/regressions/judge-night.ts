@@ -29,6 +29,7 @@ import {
 import { verdictSentence } from './sentence.ts';
 import { driftFindings, virtualTimeFindings, stallFindings } from './stall-findings.ts';
 import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
+import { unusedBaselineClauses } from './unused-baseline.ts';
 
 export interface JudgeInput extends NightRuns {
   /**
@@ -53,7 +54,9 @@ export function judgeNight(input: JudgeInput): Judgement {
   const cells = figures.map((each) => judgeCell(each, significance, input));
   const finished = night.endedAt !== null;
   const verdict = nightVerdict(cells, night);
-  return { night: night.id, verdict, sentence: verdictSentence(verdict, cells, { finished }), cells, rules };
+  const unusedBaselines = unusedBaselineClauses(figures);
+  const sentence = verdictSentence(verdict, cells, { finished, unusedBaselines });
+  return { night: night.id, verdict, sentence, cells, rules };
 }
 
 /**

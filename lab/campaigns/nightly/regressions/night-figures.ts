@@ -32,6 +32,8 @@ export interface CellFigures {
   otherHost: RunSummary[];
   /** Tonight's runs whose record is missing or unreadable. */
   missingRecords: string[];
+  /** The accepted runs on any kind of host and with any seed, oldest first. */
+  allAccepted: RunSummary[];
   /**
    * Accepted runs on the same kind of host, oldest first. In virtual time, only the counterparts of tonight's
    * runs, in their order.
@@ -61,9 +63,10 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
     const onSameHost = found.filter((run) => run.hostClass === hostClass);
     const judged = onSameHost.filter(({ verdict }) => verdict !== 'unknown');
     const tonight = new Set(attempts.map(({ run }) => run));
-    const candidates = (history.get(cell.key) ?? [])
-      .filter((run) => run.hostClass === hostClass && canBeAccepted(run))
+    const allAccepted = (history.get(cell.key) ?? [])
+      .filter(canBeAccepted)
       .filter((run) => run.night !== night.id && !tonight.has(run.id) && isRunOf(run, cell));
+    const candidates = allAccepted.filter((run) => run.hostClass === hostClass);
     const accepted = isVirtual(hostClass)
       ? judged.flatMap((run) => counterpart(candidates, run) ?? [])
       : candidates.slice(-rules.mostHistory);
@@ -77,6 +80,7 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
         .map(({ run }) => ({ run, summary: byId.get(run) })),
       otherHost: found.filter((run) => run.hostClass !== hostClass),
       missingRecords: measured.map(({ run }) => run).filter((run) => !byId.has(run)),
+      allAccepted,
       history: accepted,
       withSameSettings: candidates
         .filter((run) => judged.some((each) => haveSameSettings(each, run)))

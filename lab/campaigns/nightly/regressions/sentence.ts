@@ -5,7 +5,7 @@ import { changeText } from './words.ts';
 export function verdictSentence(
   verdict: Judgement['verdict'],
   cells: readonly CellJudgement[],
-  { finished }: { finished: boolean },
+  { finished, unusedBaselines }: { finished: boolean; unusedBaselines: readonly string[] },
 ): string {
   const cellsWith = (wanted: CellJudgement['verdict']): CellJudgement[] =>
     cells.filter((cell) => cell.verdict === wanted);
@@ -16,21 +16,21 @@ export function verdictSentence(
     missing.length > 0 && `${counted(missing.length, 'cell')} not run (${keysOf(missing)})`,
     unknown.length > 0 && `${counted(unknown.length, 'cell')} without a result (${keysOf(unknown)})`,
   );
-  const known = knownFailuresText(cells);
+  const caveats = joinNonEmpty(...unusedBaselines, knownFailuresText(cells));
   switch (verdict) {
     case 'regressed':
-      return sentence(`Regressed: ${regressionText(cellsWith('regressed'), cells.length)}`, gaps, known);
+      return sentence(`Regressed: ${regressionText(cellsWith('regressed'), cells.length)}`, gaps, caveats);
     case 'incomplete':
-      return sentence(`Incomplete: ${gaps}`, comparedText(cells), known);
+      return sentence(`Incomplete: ${gaps}`, comparedText(cells), caveats);
     case 'first-night':
       return sentence(
         `First night: ${counted(cells.length, 'cell')} measured, without an earlier night to compare with`,
         failingText(cells),
-        known,
+        caveats,
       );
     case 'unchanged':
       if (cells.length === 0) return 'Unchanged: this part of the night has nothing to run.';
-      return sentence(`Unchanged: ${comparedText(cells)}`, failingText(cellsWith('first-night')), known);
+      return sentence(`Unchanged: ${comparedText(cells)}`, failingText(cellsWith('first-night')), caveats);
   }
 }
 

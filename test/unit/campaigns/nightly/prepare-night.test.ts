@@ -69,7 +69,8 @@ describe('the cells that lab nightly --failed repeats', () => {
 
 describe('the seed of a night that nobody chose', () => {
   it('is the same every night in virtual time, else another one', () => {
-    const [virtual, real] = ['virtual / 1000 MIPS / flush 0.05 ms', 'tcg / a processor / 2 cores'];
+    const virtual = { mayRunInVirtualTime: true };
+    const real = { mayRunInVirtualTime: false };
     expect(seedOfNight(virtual)).to.equal(seedOfNight(virtual));
     expect(seedOfNight(real)).not.to.equal(seedOfNight(real));
   });

@@ -231,7 +231,9 @@ describe('the first night after runs that saw less', () => {
         cell: `cell-${seconds}`,
       })),
     );
-    expect(verdictSentence('unchanged', cells, { finished: true })).to.include('cell-90: run 1');
+    expect(verdictSentence('unchanged', cells, { finished: true, unusedBaselines: [] })).to.include(
+      'cell-90: run 1',
+    );
   });
 
   it('still finds longer stalls if a setting has changed, too', () => {
