@@ -8,12 +8,16 @@ import { ensureDependencies } from './dependencies.js';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
 
+const isPacking = ['pack', 'publish'].includes(process.env.npm_command);
+
 // npm packs a checkout without installing anything, but a package needs the compiler and the type
 // declarations.
-if (['pack', 'publish'].includes(process.env.npm_command)) {
+if (isPacking) {
   // With `npm pack --dry-run`, the installation would inherit that flag.
   delete process.env.npm_config_dry_run;
-  const failure = await ensureDependencies(folder, { withDevelopment: true });
+  // An installation begins by removing the packages that are there, and offline it may not get them back.
+  const isOffline = process.env.npm_config_offline === 'true';
+  const failure = await ensureDependencies(folder, { withDevelopment: !isOffline });
   if (failure !== undefined) {
     process.stderr.write(`error: ${failure.message}\nhint: ${failure.hint}\n`);
     process.exit(failure.exitCode);
@@ -41,4 +45,9 @@ if (existsSync(tsc)) {
     stdio: 'inherit',
   });
   process.exitCode = status ?? 1;
+} else if (isPacking) {
+  process.stderr.write(
+    'note: the package has no type declarations, because TypeScript is not installed\n' +
+      "hint: run 'npm ci' with a network, and pack again\n",
+  );
 }

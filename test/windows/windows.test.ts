@@ -74,7 +74,8 @@ describe('on Windows', () => {
       dependencies: object;
     };
     await write('package.json', JSON.stringify({ dependencies }));
-    await node(checkout, [npm, 'pack', '--offline', '--pack-destination', project]);
+    const packing = await node(checkout, [npm, 'pack', '--offline', '--pack-destination', project]);
+    expect(packing).to.include('the package has no type declarations');
     await rename(wine.path(`${checkout}\\node_modules`), inProject('node_modules'));
     // npm would download a package again whose .cmd files are missing.
     await node(project, [npm, 'rebuild', '--offline', '--ignore-scripts']);
