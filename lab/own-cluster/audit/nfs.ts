@@ -1,4 +1,3 @@
-import { isIPv4 } from 'node:net';
 import type { Configuration, Resource } from '../cluster.ts';
 import {
   exportsWithClientList,
@@ -9,8 +8,9 @@ import {
   resourcesOf,
 } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
+import { earlyAddresses, type DataService } from './early-addresses.ts';
 import { finding, type Rule } from './finding.ts';
-import { missingConstraintSeverity, possibleStarts } from './placement.ts';
+import { missingConstraintSeverity } from './placement.ts';
 
 export const clientList: Rule = (configuration) =>
   exportsWithClientList(configuration).map(({ id, params, at }) =>
@@ -181,65 +181,22 @@ function isStateShared(configuration: Configuration, server?: Resource): boolean
     );
 }
 
-/**
- * Returns true if a portblock resource covers this address. If its `ip` is a subnet or a host name, assumes
- * that it does.
- */
-function appliesTo(block: Resource, address: Resource): boolean {
-  const [blocked = '', served = ''] = [block, address].map(({ params }) => valueOf(params, 'ip'));
-  return !isIPv4(blocked) || !isIPv4(served) || blocked === served;
-}
+const nfs: DataService = { server: 'nfs', share: 'export', port: 2049, portName: 'nfs' };
 
 /**
  * Finds addresses that can start before an exportfs resource. /etc/exports is safe: it is loaded before nfsd
  * answers.
  */
-export const addressBeforeExport: Rule = (configuration, toolResults) => {
-  const startSequence =
-    possibleStarts(configuration, toolResults).find((each) =>
-      each.some(({ resource }) => kindOf(resource) === 'export'),
-    ) ?? [];
-  const prerequisitesOf = new Map(startSequence.map(({ resource, waitsFor }) => [resource, waitsFor]));
-  const isNfsPortAction = (action: string, { params }: Resource): boolean =>
-    valueOf(params, 'action') === action &&
-    (valueOf(params, 'portno') ?? '').split(',').some((range) => {
-      const [low = NaN, high = low] = range.replace(/^nfs$/, '2049').split(/[:-]/).map(Number);
-      return low <= 2049 && high >= 2049;
-    });
-  const services = new Set(
-    resourcesOf(configuration, 'export').map((each) => movingWith(configuration, each)),
-  );
-  return [...services].flatMap((group) => {
-    const [addresses = [], exports = [], portblocks = []] = (['address', 'export', 'portblock'] as const).map(
-      (kind) => group.filter((each) => kindOf(each) === kind && prerequisitesOf.has(each)),
-    );
-    const exportNotAwaitedBy = (resource: Resource): Resource | undefined =>
-      exports.find((each) => prerequisitesOf.get(resource)?.has(each) !== true);
-    // A block protects the clients only if it is in place before the address or the NFS server can answer
-    // them.
-    const nfsServers = group.filter((each) => kindOf(each) === 'nfs');
-    const isBlockedUntilExported = (address: Resource): boolean => {
-      const actions = (action: string): Resource[] =>
-        portblocks.filter((each) => isNfsPortAction(action, each) && appliesTo(each, address));
-      const isInTime = (block: Resource): boolean =>
-        [address, ...nfsServers].some((each) => prerequisitesOf.get(each)?.has(block));
-      return actions('block').some(isInTime) && actions('unblock').some((each) => !exportNotAwaitedBy(each));
-    };
-    const exposed = addresses.filter((each) => exportNotAwaitedBy(each) && !isBlockedUntilExported(each));
-    // If one address is protected, it is probably the one that clients mount. In that case, report the others
-    // only as notes.
-    const hasSafeAddress = exposed.length < addresses.length;
-    return exposed.flatMap((address) => {
-      const lateExport = exportNotAwaitedBy(address);
-      if (lateExport === undefined) return [];
-      const severity = hasSafeAddress ? 'note' : missingConstraintSeverity(configuration, toolResults);
-      return finding('address-before-export', severity, (address.parents[0] ?? address).at, {
-        message: `The address ${address.id} can start before the export ${lateExport.id}, and stop after it.`,
-        consequence: `${hasSafeAddress ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
-        remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is active.',
-        // The report of a run cites this finding only if one of these exports was missing.
-        about: exports.map(({ id }) => id),
-      });
+export const addressBeforeExport: Rule = (configuration, toolResults) =>
+  earlyAddresses(configuration, toolResults, nfs).map(({ address, lateShare, shares, hasSafeAddress }) => {
+    const severity = hasSafeAddress ? 'note' : missingConstraintSeverity(configuration, toolResults);
+    return finding('address-before-export', severity, (address.parents[0] ?? address).at, {
+      message: `The address ${address.id} can start before the export ${lateShare.id}, and stop after it.`,
+      consequence: hasSafeAddress
+        ? 'If clients mount this address, they reach a server without the export, and get EACCES or ESTALE, even on a hard mount.'
+        : 'Clients reach a server without the export, and get EACCES or ESTALE, even on a hard mount.',
+      remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is active.',
+      // The report of a run cites this finding only if one of these exports was missing.
+      about: shares.map(({ id }) => id),
     });
   });
-};
