@@ -131,6 +131,27 @@ function addressWithoutData({ held, split }: Facts): HoldingPeriod | undefined {
   );
 }
 
+/** Confirms that a client got its first EIO while the server with the address ran a target without any LUN. */
+const targetWithoutLun: Evidence = ({ record, all, held }, [target = '', ...luns]) => {
+  const changes = all('resource-started', 'resource-stopping');
+  const isRunning = (id: string, holder: HoldingPeriod, atMs: number): boolean => {
+    const last = changes.findLast(
+      (each) => each.subject === id && each.node === holder.node && each.atMs < atMs,
+    );
+    // The server that has the address in the first second had started its resources before the run.
+    return last === undefined ? holder.fromMs < 1000 : last.kind === 'resource-started';
+  };
+  const lacksLunsAt = (atMs: number): boolean =>
+    held('address')
+      .filter(({ fromMs, toMs }) => fromMs < atMs && atMs < toMs)
+      .filter((holder) => isRunning(target, holder, atMs))
+      .some((holder) => luns.length > 0 && luns.every((lun) => !isRunning(lun, holder, atMs)));
+  const firstErrorsMs = record.clients.flatMap(
+    ({ samples }) => samples.endMs[samples.error.indexOf('EIO')] ?? [],
+  );
+  return firstErrorsMs.some(lacksLunsAt) && 'clients reached a target without its LUN';
+};
+
 /**
  * How a run confirms each finding. Unlisted findings either prevent a twin from starting, or cannot occur in
  * a twin.
@@ -290,4 +311,5 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
       );
       return last !== undefined && last.kind !== 'resource-started';
     }) && 'clients reached a server without the export',
+  'address-before-lun': targetWithoutLun,
 };

@@ -16,7 +16,7 @@ import { isOverLimit } from './stall-sentences.ts';
  * programs keep their case.
  */
 export const sentence = (clause: string): string =>
-  `${clause.replace(/^(?:the|an?|both|fencing|writes|no|nothing|your|that) /, capitalised)}.`;
+  `${clause.replace(/^(?:the|an?|both|clients|fencing|writes|no|nothing|your|that) /, capitalised)}.`;
 
 /** Returns the longest time in which two servers were primary, or else both had the service address. */
 export function twoActiveSeconds(record: RunRecord): number {

@@ -17,6 +17,10 @@ const cases: [Files, Record<string, string>][] = [
     { 'address-before-export': 'no-failed-operation' },
   ],
   [
+    crm(/^primitive (?:close|open) .*\n| close| open/gm, '', filesOf('pacemaker-iscsi')),
+    { 'address-before-lun': 'no-failed-operation' },
+  ],
+  [
     edited(filesOf('heartbeat-nfs'), 'exports', 'sync', 'async'),
     { 'async-export': loss, 'no-fencing': loss },
   ],

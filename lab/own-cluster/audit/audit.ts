@@ -15,6 +15,7 @@ import {
   watchdogWithoutSbd,
 } from './fencing.ts';
 import { severities, type AuditFinding, type Rule } from './finding.ts';
+import { addressBeforeLun } from './iscsi.ts';
 import { forcedPromotion, stopKeepsDisk } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, clientList, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
@@ -39,7 +40,7 @@ const rules: readonly Rule[] = [
   ...[earlyAcknowledgement, brokenChains, oneReplica, hangingHandler],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, notMonitored],
-  ...[clientList, waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
+  ...[clientList, waitsForLease, stateStaysBehind, serverScope, addressBeforeExport, addressBeforeLun],
   ...[
     unknownOption,
     rejectedByPacemaker,

@@ -220,6 +220,11 @@ const entries = {
     scenario: 'planned-switchover',
     source: 'the agents exportfs and portblock',
   },
+  'address-before-lun': {
+    finds: 'iSCSI clients can reach the target while it lacks its LUN',
+    scenario: 'planned-switchover',
+    source: 'the agents iSCSILogicalUnit and portblock',
+  },
   'unknown-option': {
     finds: 'an option name that looks like a typo',
     source: 'the metadata of the agents and daemons, and their manuals',

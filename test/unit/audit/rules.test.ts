@@ -33,6 +33,10 @@ const withDrbdQuorum = (quorum: string): Files => ({
         ${['files1', 'files2', 'witness'].map((name, n) => `on ${name} { address 198.51.100.1${n + 1}:7788; node-id ${n}; ${n === 2 ? 'disk none;' : ''} }`).join(' ')}
         connection-mesh { hosts files1 files2 witness; } }`,
 });
+const iscsi = filesOf('pacemaker-iscsi');
+const iscsiGroup = (members: string, files = iscsi) =>
+  crm(/^group service .*/m, `group service ${members}`, files);
+const withoutPortblock = crm(/^primitive (?:close|open) .*\n/gm, '', iscsi);
 const longName = { ...smallCluster, 'etc/hostname': 'APP1.example.com\n' };
 
 /** Each differs from a sound cluster in one way. */
@@ -327,7 +331,7 @@ const cases: Record<string, [Files, ...string[]]> = {
 };
 
 describe('the rules of the audit', function () {
-  const { findingsOf, verdictsOf } = auditWithStoredAnswers(this, 'rules');
+  const { auditOf, findingsOf, verdictsOf } = auditWithStoredAnswers(this, 'rules');
 
   for (const [name, [files, ...expected]] of Object.entries(cases))
     it(`find ${expected[0] ?? 'nothing'} for: ${name}`, async () => {
@@ -555,6 +559,8 @@ describe('the rules of the audit', function () {
       crm(/(?<=unblock portblock params ip=)\S+/, '192.0.2.99', blockingFor('0.0.0.0/0')),
       blockingFor('0.0.0.0/0'),
     ],
+    ['address-before-lun', iscsiGroup('close address target open lun1'), iscsi],
+    ['address-before-lun', crm('100:3260', '100:3261', iscsi), crm(/3260/g, '3261', iscsi)],
     ['racy-unfencing', pacemaker, res('after-resync-target', 'unfence-peer')],
     ['unwatched', heartbeat, edited(heartbeat, 'haresources', 'backup', 'mon')],
   ];
@@ -572,6 +578,27 @@ describe('the rules of the audit', function () {
     );
     expect(await verdictsOf(unmanaged)).to.include('never-promoted! crm.txt:3');
     expect(await verdictsOf(atBoot)).to.include('never-promoted crm.txt:3');
+  });
+
+  it('rate an address before a LUN by how long the target lacks that LUN', async () => {
+    const verdictsOnOrder = async (files: Files) =>
+      (await verdictsOf(files)).filter((each) => each.startsWith('address-before-lun'));
+    const addressFirst = iscsiGroup('address target lun1', withoutPortblock);
+    const withTgt = crm(/lio-t(?: portals=\S+)?/g, 'tgt', addressFirst);
+    expect(await verdictsOnOrder(addressFirst)).to.deep.equal(['address-before-lun! crm.txt:7']);
+    expect(await verdictsOnOrder(withTgt)).to.deep.equal(['address-before-lun crm.txt:7']);
+    expect(await verdictsOnOrder(iscsiGroup('target lun1 address', withoutPortblock))).to.deep.equal([]);
+  });
+
+  it('only note an address before a LUN if the clients can use another one', async () => {
+    const withSecond = plus('primitive second IPaddr2 params ip=192.0.2.101', withoutPortblock);
+    const findings = await findingsOf(iscsiGroup('address target lun1 second', withSecond));
+    expect(findings.find(({ id }) => id === 'address-before-lun')?.severity).to.equal('note');
+  });
+
+  it('name the target and the LUN whose absence a run can confirm', async () => {
+    const { findings } = await auditOf(iscsiGroup('address target lun1', withoutPortblock));
+    expect(findings.find(({ id }) => id === 'address-before-lun')?.about).to.deep.equal(['target', 'lun1']);
   });
 
   it('blame a node in standby only if no other node is left', async () => {

@@ -9,6 +9,7 @@ import { parseRecord } from '../../../fixtures/kept-records.ts';
 import type { KeptFinding } from '../../../../lab/results/cluster/twin-facts.ts';
 import { evidence } from '../../../../reports/run/finding-evidence.ts';
 import { confirmedFindings, findingLines, splitBrainAdvice } from '../../../../reports/run/findings.ts';
+import { harmSentences } from '../../../../reports/run/harm-sentences.ts';
 
 const real = (name: string): RunRecord =>
   parseRecord(
@@ -168,6 +169,14 @@ const webFailed = (record: RunRecord): RunRecord => ({
   ],
 });
 
+const lateLun: Outline = {
+  held: [['address', 'b', 20, 200]],
+  events: [
+    [22, 'resource-started', 'b', 'target'],
+    [25, 'resource-started', 'b', 'lun'],
+  ],
+};
+
 type Case = [about: string[], fits: RunRecord, ...doesNotFit: RunRecord[]];
 const cases: Record<string, Case> = {
   'no-fencing': [[], split, stale, lateFence, run({ ...twoActive, events: [[30, 'fenced', 'b', 'a']] })],
@@ -326,6 +335,14 @@ const cases: Record<string, Case> = {
     }),
     run({ error: [21, 'EIO'], events: [[20, 'address-added', 'b']] }),
   ],
+  'address-before-lun': [
+    ['target', 'lun'],
+    run({ ...lateLun, error: [23, 'EIO'] }),
+    run({ ...lateLun, error: [21, 'EIO'] }),
+    run({ ...lateLun, error: [26, 'EIO'] }),
+    run({ ...lateLun, error: [23, 'ENOSPC'] }),
+    run({ ...lateLun, error: [23, 'EIO'], held: [['address', 'a', 0, 200]] }),
+  ],
 };
 
 const twin = { path: '/my cluster', writes: true, standIns: [], lines: {} };
@@ -352,6 +369,28 @@ describe('a finding of the audit', () => {
         records.map((_, n) => (n === 0 ? 1 : 0)),
       );
     });
+
+  it('is confirmed if a LUN stops before its address, unless the target has stopped too', () => {
+    const confirmedAt = (errorAt: number, about = ['target', 'lun']) => {
+      const record = run({
+        held: [['address', 'a', 0, 30]],
+        events: [
+          [20, 'resource-stopping', 'a', 'lun'],
+          [22, 'resource-stopping', 'a', 'target'],
+        ],
+        error: [errorAt, 'EIO'],
+      });
+      return confirmedFindings(audited(record, { id: 'address-before-lun', about })).map(({ harm }) => harm);
+    };
+    expect(confirmedAt(21)).to.deep.equal(['clients reached a target without its LUN']);
+    expect([confirmedAt(19), confirmedAt(23), confirmedAt(21, [])]).to.deep.equal([[], [], []]);
+  });
+
+  it('begins the summary of a failed run with a whole sentence', () => {
+    const failed: RunRecord = { ...run({ ...lateLun, error: [23, 'EIO'] }), verdict: 'fail' };
+    const record = audited(failed, { id: 'address-before-lun', about: ['target', 'lun'] });
+    expect(harmSentences(record)).to.deep.equal(['Clients reached a target without its LUN.']);
+  });
 
   it('is not confirmed if it is about another server, or unknown to this release', () => {
     expect(
