@@ -31,7 +31,7 @@ ${brokenSection(sweep.cells)}
 
 function windowSection(sweep: Sweep, name: string): Html {
   const id = `window-${sweep.windows.indexOf(name) + 1}`;
-  const figures = ['Median', 'Worst', 'Spread (IQR)', 'Floor', 'Predicted', 'Band'];
+  const figures = ['Median', 'Worst', 'Spread (IQR)', 'Timers alone', 'Predicted', 'Predicted range'];
   const head = [...sweep.axes.map((axis) => axis.name), ...figures, 'Runs'];
   const rows = sweep.cells.map((cell) => cellRow(cell, name, sweep));
   const numeric = figures.map((_, i) => i + sweep.axes.length);
