@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { withResolvers } from '../../util/concurrent.ts';
 import { lineSplitter } from '../../util/programs/line-splitter.ts';
 import { lastLines } from '../../util/programs/run-program.ts';
+import { plainCommandOptions, sshOptions } from '../../util/programs/ssh-options.ts';
 import { printableLines } from '../../util/text/printable.ts';
 import { hostClock } from '../../util/time/lab-clock.ts';
 
@@ -30,15 +31,12 @@ export interface ChannelEnd {
   complaint: string;
 }
 
-const sshOptions = [
+const unattended = sshOptions([
   // lab connects again in the middle of an outage, when nobody could answer a prompt.
   'BatchMode=yes',
   'ConnectTimeout=10',
   'ServerAliveInterval=5',
-  // A master connection that exists is used, but a new one could outlive lab.
-  'ControlMaster=no',
-  'ClearAllForwardings=yes',
-];
+]);
 
 const maxComplaintLength = 4000;
 
@@ -93,5 +91,5 @@ export function openChannel(
 
 function sshArguments(destination: string, sshConfig: string | undefined): string[] {
   const config = sshConfig === undefined ? [] : ['-F', sshConfig];
-  return ['-T', ...config, ...sshOptions.flatMap((option) => ['-o', option]), destination];
+  return [...plainCommandOptions, ...config, ...unattended, destination];
 }
