@@ -11,7 +11,7 @@ import { Measurement, noLimitTerm } from './measurement.ts';
 export { Advice, Samples };
 
 /** Version of the record's schema. lab migrates older records and rejects newer ones. */
-export const recordSchema = 14;
+export const recordSchema = 15;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;

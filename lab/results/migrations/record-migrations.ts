@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { noClusterFacts } from '../cluster/cluster-facts.ts';
 
-const OlderRecord = z.looseObject({ schema: z.int().min(1).max(13) });
+const OlderRecord = z.looseObject({ schema: z.int().min(1).max(14) });
 
 /**
  * Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of

@@ -86,6 +86,7 @@ const known: Record<
     stalls: [147.149, 160.02],
     loss: 0,
   },
+  'schema-14-measured-halt': { schema: 14, verdict: 'pass', judgedNow: 'pass', stalls: [15.051], loss: 0 },
 };
 
 describe('records of older releases', () => {
