@@ -6,7 +6,6 @@ import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import { serviceReturns } from '../checks/service-returns.ts';
-import { serviceStays } from '../checks/service-stays.ts';
 import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 import { withPhases } from '../explain/phases.ts';
@@ -106,13 +105,6 @@ function inapplicableChecks(record: RunRecord): Check[] {
     ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
   ];
 }
-
-/**
- * Judges a stored record by today's rules. Older records lack `service-stays`, so it is added if
- * `wantedChecks` names it.
- */
-export const recheckRun = (record: RunRecord, wantedChecks: readonly string[]): RunRecord =>
-  judgeRun(record, undefined, judge(record, wantedChecks.includes(serviceStays.name) ? [serviceStays] : []));
 
 const clientChecks: readonly Check[] = [...stallChecks, noAcknowledgedWriteLost, noFailedOperation];
 

@@ -65,10 +65,7 @@ function caseOf(cell: CellView): TestCase {
   };
 }
 
-/**
- * Returns undefined (a pass) even for a cell that fails as often as before, because a night only looks for
- * regressions.
- */
+/** Returns undefined (a pass) also for a cell that has only known failures. */
 function problemOf(cell: CellView): Problem | undefined {
   const { verdict } = cell.judged;
   if (verdict === 'regressed') {

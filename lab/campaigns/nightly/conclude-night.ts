@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import { acceptNight } from './regressions/accept.ts';
 import { gatherNight, judgedNight } from './regressions/gather-night.ts';
 import { judgeNight } from './regressions/judge-night.ts';
-import { saveJudgement, readJudgement, readSources, versionsOf } from './regressions/read-nights.ts';
+import { readSources, versionsOf } from './regressions/read-nights.ts';
 import { Rules, type Judgement } from '../../results/nights/judgement.ts';
 import type { NightReport } from '../../results/nights/night-report.ts';
 import { changeBaseline } from '../../results/store/baseline-file.ts';
+import { readJudgement, saveJudgement } from '../../results/store/judgement-file.ts';
 import { nightDirectory, readNights } from '../../results/store/night-files.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { UsageError, exitCode, messageOf } from '../../util/errors.ts';
@@ -14,12 +15,6 @@ import { makeFolder } from '../../util/files/make-folder.ts';
 import { nightsOfShards } from '../../results/nights/night-shards.ts';
 import type { Night } from '../../results/nights/night.ts';
 import { mergeFolders, type Merged } from '../../results/store/merge-folders.ts';
-import type { RunSummary } from '../../results/run-summary.ts';
-import type { Store } from '../../results/store.ts';
-import { summaryOf } from '../../results/summarise.ts';
-import { recheckRun } from '../../run/judge-run.ts';
-import { figuresOf, type NightRuns } from './regressions/night-figures.ts';
-import { failedChecks } from './regressions/failed-checks.ts';
 import { runsWithOtherVersions } from './regressions/suspects.ts';
 import { notificationOf, type notify } from './webhook.ts';
 
@@ -71,7 +66,7 @@ export async function concludeNight(
   for (const each of notes) note(`note: ${each}`);
   const gathered = gatherNight(nightId, sources, rules);
   const versions = await versionsOf(store, runsWithOtherVersions({ ...gathered, rules }));
-  const history = await recheckedHistory(store, { ...gathered, history: gathered.accepted, rules });
+  const history = gathered.accepted;
   const judgement = judgeNight({ ...gathered, history, rules, versionsOf: (run) => versions.get(run) });
   const report = judgedNight(gathered, judgement);
 
@@ -103,27 +98,6 @@ export async function concludeNight(
       if (problem !== undefined) note(`note: ${problem}`);
     });
   return { judgement, report, exitCode: exitCodeOfNight(judgement, baselineProblem) };
-}
-
-/**
- * Checks accepted runs again if they passed a check that failed tonight, because that check may be new or
- * stricter.
- */
-async function recheckedHistory(store: Store, night: NightRuns): Promise<NightRuns['history']> {
-  const rechecked = new Map<string, RunSummary[]>();
-  for (const { cell, runs, history, withSameSettings } of figuresOf(night)) {
-    const failedTonight = runs.flatMap(failedChecks);
-    const compared = new Set([...history, ...withSameSettings]);
-    const accepted = [...(night.history.get(cell.key) ?? [])];
-    for (const [n, run] of accepted.entries()) {
-      if (!compared.has(run) || failedTonight.every((name) => failedChecks(run).includes(name))) continue;
-      const record = await store.readRecord(run.id).catch(() => undefined);
-      if (record === undefined) continue;
-      accepted[n] = { ...run, failed: summaryOf(recheckRun(record, failedTonight), run.night).failed };
-    }
-    rechecked.set(cell.key, accepted);
-  }
-  return rechecked;
 }
 
 /** Recognises a report that lab wrote, by the night id that every report contains. */

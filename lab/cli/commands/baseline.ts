@@ -79,10 +79,11 @@ async function accept(context: CliContext, { folder, name, options }: BaselineRe
   printResult(context, options, { night: night.id, accepted, left }, text);
 }
 
-function acceptedText({ runs, afresh, largestLoss }: Acceptance['accepted'][number]): string {
-  const text = afresh ? `${counted(runs, 'run')}, replacing the earlier history` : counted(runs, 'run');
-  if (largestLoss === 0) return text;
-  return `${text}; a loss of ${counted(largestLoss, 'write')} is now a known failure`;
+function acceptedText({ runs, afresh, largestLoss, failedChecks }: Acceptance['accepted'][number]): string {
+  const parts = [afresh ? `${counted(runs, 'run')}, replacing the earlier history` : counted(runs, 'run')];
+  if (largestLoss > 0) parts.push(`a loss of ${counted(largestLoss, 'write')} is now a known failure`);
+  if (failedChecks.length > 0) parts.push(`now known to fail: ${failedChecks.join(', ')}`);
+  return parts.join('; ');
 }
 
 async function reset(context: CliContext, { folder, name, options }: BaselineRequest): Promise<void> {

@@ -9,11 +9,8 @@ export const AcceptedRuns = z.strictObject({
    * the cell.
    */
   anchor: z.array(z.string()),
-  /**
-   * Runs that lost writes and were accepted automatically. Unlike the others, they do not make a loss known,
-   * or a known loss larger.
-   */
-  automaticLosses: z.array(z.string()).optional(),
+  /** Those of these runs that a person has accepted. Only their failures are known failures. */
+  byHand: z.array(z.string()),
   /**
    * The night that was accepted last, and how: by hand, or automatically because the cell had no regression.
    */
@@ -23,7 +20,7 @@ export type AcceptedRuns = z.infer<typeof AcceptedRuns>;
 
 /** `baseline.json` in the results folder: the accepted runs that each night is compared with. */
 export const Baseline = z.strictObject({
-  schema: z.literal(1),
+  schema: z.literal(2),
   /** By the key of the cell, then by the kind of host. */
   cells: z.record(z.string(), z.record(z.string(), AcceptedRuns)),
 });

@@ -16,7 +16,7 @@ export type BuiltInFailure = z.infer<typeof BuiltInFailure>;
 /** A failure that occurred tonight, and is no regression because it was known before. */
 export const KnownFailure = z.strictObject({
   kind: z.enum(['lost-write', 'failed-check']),
-  /** `built-in`: it is on the list that comes with a built-in stack. `baseline`: accepted runs have it. */
+  /** `built-in`: it is on the list that comes with a built-in stack. `baseline`: a person has accepted it. */
   source: z.enum(['built-in', 'baseline']),
   /** The checks that failed. */
   checks: z.array(z.string()),

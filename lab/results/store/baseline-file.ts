@@ -1,21 +1,28 @@
 import { join } from 'node:path';
+import { z } from 'zod';
+import { migratedBaseline, OlderBaseline } from '../migrations/older-baseline.ts';
 import { Baseline } from '../nights/baseline.ts';
 import { HostError, hostFailure } from '../../util/errors.ts';
 import { reasonOf } from '../../util/input/strict-schema.ts';
+import { regressedRunsIn } from './judgement-file.ts';
 import { withIndexLock } from './open-store.ts';
 import { readIfExists, replaceFile } from '../../util/files/files.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
 
 const baselineFile = 'baseline.json';
 
-export const emptyBaseline: Baseline = { schema: 1, cells: {} };
+const StoredBaseline = z.discriminatedUnion('schema', [Baseline, OlderBaseline]);
+
+export const emptyBaseline: Baseline = { schema: 2, cells: {} };
 
 /** Reads baseline.json; empty if there is none. @throws HostError if it cannot be read */
 export async function readBaseline(folder: string): Promise<Baseline> {
   const file = join(folder, baselineFile);
   try {
     const text = await readIfExists(file);
-    return text === undefined ? emptyBaseline : Baseline.parse(JSON.parse(text));
+    if (text === undefined) return emptyBaseline;
+    const stored = StoredBaseline.parse(JSON.parse(text));
+    return stored.schema === 1 ? migratedBaseline(stored, await regressedRunsIn(folder)) : stored;
   } catch (error) {
     throw new HostError(
       `cannot read the accepted runs from ${file}: ${reasonOf(error)}`,

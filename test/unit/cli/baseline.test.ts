@@ -39,7 +39,7 @@ describe('lab baseline', () => {
       const second = await runLab(folder, ['baseline', 'accept', '--json']);
       expect(JSON.parse(second.stdout)).to.deep.equal({
         night: 'night-2',
-        accepted: [{ cell: key, runs: 2, afresh: false, largestLoss: 0 }],
+        accepted: [{ cell: key, runs: 2, afresh: false, largestLoss: 0, failedChecks: [] }],
         left: [],
       });
       expect(await acceptedRuns(results)).to.have.length(4);
@@ -93,7 +93,7 @@ describe('lab baseline', () => {
   it('leaves a file alone that it cannot read, and says what to do', () =>
     withNights(async (folder, results) => {
       const file = join(results, 'baseline.json');
-      for (const text of ['{', '{"schema":2,"cells":{}}']) {
+      for (const text of ['{', '{"schema":3,"cells":{}}']) {
         await writeFile(file, text);
         const { code, stderr } = await runLab(folder, ['baseline', 'accept']);
         expect(code).to.equal(69);

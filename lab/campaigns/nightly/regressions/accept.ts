@@ -1,16 +1,18 @@
 import type { AcceptedRuns, Baseline } from '../../../results/nights/baseline.ts';
 import { Rules, type CellJudgement } from '../../../results/nights/judgement.ts';
 import { measuredRuns, type Night } from '../../../results/nights/night.ts';
-import { hasLoss, lossOf } from '../../../results/record.ts';
+import { lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { emptyBaseline, changeBaseline } from '../../../results/store/baseline-file.ts';
+import { readJudgement } from '../../../results/store/judgement-file.ts';
 import { nightNamed } from '../../../results/store/night-files.ts';
 import { openStore } from '../../../results/store/open-store.ts';
 import { UsageError } from '../../../util/errors.ts';
 import { groupBy } from '../../../util/group-by.ts';
+import { harmsOf, lossCheck, type AcceptedFailure } from './failed-checks.ts';
 import { judgeNight } from './judge-night.ts';
 import { canBeAccepted, idsOf } from './night-figures.ts';
-import { nightsInOrder, readJudgement } from './read-nights.ts';
+import { nightsInOrder } from './read-nights.ts';
 import type { NightReport } from '../../../results/nights/night-report.ts';
 
 /**
@@ -23,9 +25,9 @@ export interface Acceptance {
   baseline: Baseline;
   /**
    * `afresh` is true if the runs replaced the cell's earlier history. `largestLoss` is the most writes that
-   * one of them lost or damaged.
+   * one of them lost or damaged, and `failedChecks` has the other checks that they failed.
    */
-  accepted: { cell: string; runs: number; afresh: boolean; largestLoss: number }[];
+  accepted: { cell: string; runs: number; afresh: boolean; largestLoss: number; failedChecks: string[] }[];
   /** The cells without a measured run. */
   left: { cell: string; why: string }[];
 }
@@ -62,8 +64,13 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
       const earlier = hasChanged ? undefined : byHostClass[hostClass];
       byHostClass[hostClass] = withRuns(earlier, added, { night: night.id, by }, keptRuns);
     }
-    const largestLoss = Math.max(...measured.map(lossOf));
-    acceptance.accepted.push({ cell: judged.cell, runs: measured.length, afresh: hasChanged, largestLoss });
+    acceptance.accepted.push({
+      cell: judged.cell,
+      runs: measured.length,
+      afresh: hasChanged,
+      largestLoss: Math.max(...measured.map(lossOf)),
+      failedChecks: [...new Set(measured.flatMap(harmsOf))].filter((name) => name !== lossCheck).sort(),
+    });
   }
   return acceptance;
 }
@@ -75,18 +82,11 @@ function withRuns(
   keptRuns: number,
 ): AcceptedRuns {
   const ids = idsOf(added);
-  const earlierRuns = earlier?.runs ?? [];
-  const runs = appendedOnce(earlierRuns, ids).slice(-keptRuns);
+  const runs = appendedOnce(earlier?.runs ?? [], ids).slice(-keptRuns);
   const anchor = last.by === 'hand' ? ids : extendedAnchor(earlier?.anchor ?? [], ids);
-
-  const automatic = new Set(earlier?.automaticLosses);
-  for (const id of idsOf(added.filter(lossOf))) {
-    if (last.by === 'hand') automatic.delete(id);
-    else if (!earlierRuns.includes(id)) automatic.add(id);
-  }
-  const automaticLosses = [...automatic].filter((id) => runs.includes(id) || anchor.includes(id));
-  if (automaticLosses.length === 0) return { runs, anchor, last };
-  return { runs, anchor, automaticLosses, last };
+  const everByHand = appendedOnce(earlier?.byHand ?? [], last.by === 'hand' ? ids : []);
+  const byHand = everByHand.filter((id) => runs.includes(id) || anchor.includes(id));
+  return { runs, anchor, byHand, last };
 }
 
 function isUnchanged({ verdict, findings }: CellJudgement): boolean {
@@ -120,11 +120,12 @@ interface HistoryQuery {
 
 /**
  * Returns the accepted runs by the key of the cell, oldest first.
- * @param which `anchor` selects the fixed set of old runs that is used to detect a slowly growing stall
+ * @param which `anchor` selects the fixed set of old runs that is used to detect a slowly growing stall, and
+ *   `byHand` the runs that a person has accepted
  */
 export function historyOf(
   { baseline, runs, before }: HistoryQuery,
-  which: 'runs' | 'anchor' = 'runs',
+  which: 'runs' | 'anchor' | 'byHand' = 'runs',
 ): Map<string, RunSummary[]> {
   const nightStart = before === undefined ? -1 : runs.findIndex(({ night }) => night === before);
   const earlier = nightStart === -1 ? runs : runs.slice(0, nightStart);
@@ -142,30 +143,31 @@ export function historyOf(
 }
 
 /**
- * Returns the runs whose loss a person has accepted, by the key of the cell: those of this night and of
- * earlier nights, on any kind of host. A loss is forgotten once the newest `mostHistory` accepted runs have
- * lost nothing, so that its return is a regression.
+ * Returns the runs whose failures a person has accepted, by the key of the cell: those of this night and of
+ * earlier nights, on any kind of host. A failure is forgotten once none of the newest `mostHistory` accepted
+ * runs has it, so that its return is a regression.
  * @param runs all runs of the results folder, oldest first
  */
-export function acceptedLossesOf(
+export function acceptedFailuresOf(
   baseline: Baseline,
   runs: readonly RunSummary[],
   night: Night,
   { mostHistory }: Rules,
-): Map<string, RunSummary[]> {
+): Map<string, AcceptedFailure[]> {
   const nightEnd = runs.findLastIndex((run) => run.night === night.id);
   const query = { baseline, runs: nightEnd === -1 ? runs : runs.slice(0, nightEnd + 1) };
-  const anchors = historyOf(query, 'anchor');
-  const losses = new Map<string, RunSummary[]>();
-  for (const [cell, accepted] of historyOf(query)) {
-    if (!hasLoss(accepted.slice(-mostHistory))) continue;
-    const entries = Object.values(baseline.cells[cell] ?? {});
-    const automatic = new Set(entries.flatMap(({ automaticLosses }) => automaticLosses ?? []));
-    const withLoss = [...new Set([...(anchors.get(cell) ?? []), ...accepted])].filter(lossOf);
-    const byHand = withLoss.filter(({ id }) => !automatic.has(id));
-    losses.set(cell, byHand);
+  const history = historyOf(query);
+  const failures = new Map<string, AcceptedFailure[]>();
+  for (const [cell, byHand] of historyOf(query, 'byHand')) {
+    const newest = (history.get(cell) ?? []).slice(-mostHistory);
+    const stillOccurring = new Set(newest.flatMap(harmsOf));
+    const accepted = byHand.flatMap((run) => harmsOf(run).map((check) => ({ check, run })));
+    failures.set(
+      cell,
+      accepted.filter(({ check }) => stillOccurring.has(check)),
+    );
   }
-  return losses;
+  return failures;
 }
 
 /**
@@ -191,14 +193,14 @@ export async function acceptByHand(
     const query = { baseline, runs, before: night.id };
     const history = historyOf(query);
     const anchors = historyOf(query, 'anchor');
-    const acceptedLosses = acceptedLossesOf(baseline, runs, night, rules);
+    const acceptedFailures = acceptedFailuresOf(baseline, runs, night, rules);
     const judgement = judgeNight({
       night,
       runs,
       rules,
       history,
       anchors,
-      acceptedLosses,
+      acceptedFailures,
       versionsOf: () => undefined,
     });
     acceptance = acceptNight({ baseline, night, runs, judgement, by: 'hand' });

@@ -1,5 +1,6 @@
 import type { Baseline } from '../../../results/nights/baseline.ts';
-import { acceptedLossesOf, historyOf } from './accept.ts';
+import { acceptedFailuresOf, historyOf } from './accept.ts';
+import type { AcceptedFailure } from './failed-checks.ts';
 import { figuresOf, stallsOf } from './night-figures.ts';
 import type { CellJudgement, Judgement, Rules } from '../../../results/nights/judgement.ts';
 import type { NightPoint, NightReport } from '../../../results/nights/night-report.ts';
@@ -31,8 +32,7 @@ export interface GatheredNight extends Omit<NightReport, 'judgement'> {
   anchors: ReadonlyMap<string, readonly RunSummary[]>;
   /** All accepted runs before the night. `history` has only those that its runs are compared with. */
   accepted: ReadonlyMap<string, readonly RunSummary[]>;
-  /** Runs whose loss of writes a person has accepted. */
-  acceptedLosses: ReadonlyMap<string, readonly RunSummary[]>;
+  acceptedFailures: ReadonlyMap<string, readonly AcceptedFailure[]>;
 }
 
 /**
@@ -67,7 +67,7 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     history,
     anchors: historyOf(query, 'anchor'),
     accepted,
-    acceptedLosses: acceptedLossesOf(sources.baseline, sources.runs, night, rules),
+    acceptedFailures: acceptedFailuresOf(sources.baseline, sources.runs, night, rules),
     trend,
     // The links are relative to the night's page in `nights/<night>/`.
     pages: new Map(linked.map((run) => [run.id, `../../${encodeURIComponent(run.id)}/report.html`])),
@@ -77,7 +77,7 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
 
 /** Adds the judgement to the report, and each cell's verdict to the last point of its trend. */
 export function judgedNight(
-  { anchors: _anchors, accepted: _accepted, acceptedLosses: _losses, ...gathered }: GatheredNight,
+  { anchors: _anchors, accepted: _accepted, acceptedFailures: _failures, ...gathered }: GatheredNight,
   judgement: Judgement,
 ): NightReport {
   const verdictOf = new Map(judgement.cells.map(({ cell, verdict }) => [cell, verdict]));

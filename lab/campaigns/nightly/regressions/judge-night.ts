@@ -1,14 +1,9 @@
 import type { CellJudgement, NightFinding, Judgement } from '../../../results/nights/judgement.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { isSuspicious, type Significance } from './compare-stalls.ts';
-import { lossCheck } from './failed-checks.ts';
-import { failureRateFindings } from './failure-rates.ts';
-import {
-  failuresWithoutHistory,
-  intermittentNotices,
-  knownCheckFailures,
-  knownChecksOf,
-} from './known-checks.ts';
+import type { AcceptedFailure } from './failed-checks.ts';
+import { fewerFailures } from './failure-rates.ts';
+import { judgeChecks } from './known-checks.ts';
 import { judgeLoss } from './lost-writes.ts';
 import {
   figuresOf,
@@ -19,12 +14,10 @@ import {
 } from './night-figures.ts';
 import {
   infrastructureNotices,
-  lostLocks,
   newErrors,
   newlyUnknownChecks,
   notRun,
   outsidePrediction,
-  brieflyTwoActive,
 } from './other-findings.ts';
 import { verdictSentence } from './sentence.ts';
 import { driftFindings, virtualTimeFindings, stallFindings } from './stall-findings.ts';
@@ -37,8 +30,8 @@ export interface JudgeInput extends NightRuns {
    * its first runs.
    */
   anchors?: ReadonlyMap<string, readonly RunSummary[]>;
-  /** For each cell, the runs whose loss of writes a person has accepted. */
-  acceptedLosses?: ReadonlyMap<string, readonly RunSummary[]>;
+  /** For each cell, the failures that a person has accepted. */
+  acceptedFailures?: ReadonlyMap<string, readonly AcceptedFailure[]>;
   /**
    * Returns the package versions of a run. It is called only for runs whose versions differ from those of the
    * accepted run.
@@ -73,7 +66,7 @@ function nightVerdict(cells: readonly CellJudgement[], night: NightRuns['night']
 }
 
 function judgeCell(figures: CellFigures, significance: Significance, input: JudgeInput): CellJudgement {
-  const { night, anchors, acceptedLosses, versionsOf } = input;
+  const { night, anchors, acceptedFailures, versionsOf } = input;
   const { cell, series, isVirtual } = figures;
   // Virtual time is deterministic, so require only one accepted run to compare with.
   const rules = isVirtual ? { ...input.rules, leastHistory: 1 } : input.rules;
@@ -82,19 +75,15 @@ function judgeCell(figures: CellFigures, significance: Significance, input: Judg
     ? virtualTimeFindings(figures, rules, suspects.length > 0)
     : stallFindings(figures, significance, rules);
   const maxPValue = rules.falseAlarmsPerNight / Math.max(1, night.cells.length);
-  const loss = judgeLoss(figures, acceptedLosses?.get(cell.key) ?? []);
-  const known = knownChecksOf(figures, night, rules);
-  const excused = [...known.builtIn, ...known.intermittent];
-  if (loss.knownFailures.length > 0) excused.push(lossCheck);
+  const accepted = acceptedFailures?.get(cell.key) ?? [];
+  const loss = judgeLoss(figures, accepted);
+  const checks = judgeChecks({ figures, accepted, night, rules });
   const findings = [
     ...loss.findings,
-    ...lostLocks(figures, rules),
-    ...brieflyTwoActive(figures),
-    ...failureRateFindings(figures, excused, maxPValue, rules),
-    ...intermittentNotices(figures, known, rules),
+    ...checks.findings,
+    ...fewerFailures(figures, maxPValue, rules),
     ...newErrors(figures, rules),
     ...stalls.findings.map((finding) => downgradeIfCausedByLab(finding, onlyChangeOfLab(suspects))),
-    ...failuresWithoutHistory(figures, known, rules),
     ...outsidePrediction(figures),
     ...infrastructureNotices(figures),
     ...notRun(figures, night),
@@ -105,7 +94,7 @@ function judgeCell(figures: CellFigures, significance: Significance, input: Judg
     cell: cell.key,
     verdict: cellVerdict(figures, findings, rules.leastHistory),
     findings,
-    knownFailures: [...loss.knownFailures, ...knownCheckFailures(figures, known)],
+    knownFailures: [...loss.knownFailures, ...checks.knownFailures],
     now: series[0]?.now ?? [],
     before: series[0]?.before ?? [],
     shift: stalls.shift,

@@ -4,119 +4,163 @@ import type { Night } from '../../../results/nights/night.ts';
 import { lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { counted } from '../../../util/text/counted.ts';
-import { errorCheck, failedChecks, failedUnderCurrentRules, lossCheck, stallCheck } from './failed-checks.ts';
-import { idsOf, type CellFigures } from './night-figures.ts';
+import {
+  errorCheck,
+  harmsOf,
+  lockCheck,
+  lossCheck,
+  runsFailing,
+  stallCheck,
+  type AcceptedFailure,
+} from './failed-checks.ts';
+import { haveSameSettings, idsOf, type CellFigures } from './night-figures.ts';
 
-/**
- * The checks that failed tonight, and are known to fail. The check for lost writes is never among them; see
- * `judgeLoss`.
- */
-export interface KnownChecks {
-  /** They are on the list of a built-in stack. */
-  builtIn: string[];
-  /** They failed in all accepted runs with these settings. */
-  alwaysFailing: string[];
-  /** They have both passed and failed in accepted runs with these settings. */
-  intermittent: string[];
+/** What decides whether the failed checks of a cell are known. */
+interface Knowledge {
+  figures: CellFigures;
+  accepted: readonly AcceptedFailure[];
+  night: Night;
+  rules: Rules;
 }
 
-export function knownChecksOf(figures: CellFigures, night: Night, rules: Rules): KnownChecks {
-  const { cell, runs, withSameSettings } = figures;
-  const failedTonight = [...new Set(runs.flatMap(failedChecks))].filter((name) => name !== lossCheck).sort();
-  const errorsTonight = errorNamesOf(runs).filter((name) => !rules.ignoredErrors.includes(name));
-  // The check for errors is known only for the same errors. Otherwise a known EIO would cover a new ESTALE.
-  const hasNoNewError = (check: string, knownErrors: readonly string[]): boolean =>
-    check !== errorCheck || errorsTonight.every((name) => knownErrors.includes(name));
+/** A check, and tonight's runs that failed it. */
+interface FailedCheck {
+  check: string;
+  runs: RunSummary[];
+}
 
-  const { checks: listedChecks = [], errors: listedErrors = [] } = cell.builtInFailure ?? {};
-  const builtIn = failedTonight
-    .filter((check) => listedChecks.includes(check) && hasNoNewError(check, listedErrors))
-    // The list knows nothing about a limit that the user has set.
-    .filter((check) => check !== stallCheck || night.maxStallSeconds === undefined);
+/**
+ * Judges the checks that failed tonight. A failure is known only if the built-in stack lists it, or a person has
+ * accepted it with the same settings. Any other is a regression, with or without a baseline.
+ */
+export function judgeChecks(knowledge: Knowledge): {
+  findings: NightFinding[];
+  knownFailures: KnownFailure[];
+} {
+  const failed = failedChecksOf(knowledge);
+  const builtIn = failed.filter((each) => isBuiltIn(each, knowledge));
+  const accepted = failed.filter((each) => !builtIn.includes(each) && isAccepted(each, knowledge));
+  const unexpected = failed.filter((each) => !builtIn.includes(each) && !accepted.includes(each));
 
-  const acceptedErrors = [...listedErrors, ...errorNamesOf(withSameSettings)];
-  const known: KnownChecks = { builtIn, alwaysFailing: [], intermittent: [] };
-  for (const check of failedTonight) {
-    if (builtIn.includes(check) || !hasNoNewError(check, acceptedErrors)) continue;
-    const { passed, failed } = acceptedResultsOf(check, figures, rules);
-    if (failed > 0 && passed > 0) known.intermittent.push(check);
-    else if (failed > 0) known.alwaysFailing.push(check);
-  }
-  return known;
+  const isByChance = knowledge.figures.cell.builtInFailure?.byChance === true;
+  const builtInReason = isByChance ? 'known to happen by chance on this stack' : 'known for this stack';
+  return {
+    findings: [
+      ...unexpected.map((each) => regressionOf(each, knowledge)),
+      ...accepted.flatMap((each) => intermittentNotice(each, knowledge.figures)),
+    ],
+    knownFailures: [
+      ...knownFailureOf('built-in', builtIn, builtInReason),
+      ...knownFailureOf('baseline', accepted, 'accepted'),
+    ],
+  };
+}
+
+/** The runs that are judged. A failure on another kind of host counts too, because it needs no comparison. */
+function judgedRuns({ runs, otherHost }: CellFigures): RunSummary[] {
+  return [...runs, ...otherHost];
+}
+
+function failedChecksOf({ figures, rules }: Knowledge): FailedCheck[] {
+  const all = judgedRuns(figures);
+  const counts = (check: string, run: RunSummary): boolean => {
+    // `judgeLoss` judges the writes that are counted as lost.
+    if (check === lossCheck) return lossOf(run) === 0;
+    return check !== errorCheck || !hasOnlyIgnoredErrors(run, rules);
+  };
+  return [...new Set(all.flatMap(harmsOf))]
+    .sort()
+    .map((check) => ({ check, runs: runsFailing(all, check).filter((run) => counts(check, run)) }))
+    .filter(({ runs }) => runs.length > 0);
+}
+
+function hasOnlyIgnoredErrors(run: RunSummary, { ignoredErrors }: Rules): boolean {
+  const names = errorNamesOf([run]);
+  return names.length > 0 && names.every((name) => ignoredErrors.includes(name));
+}
+
+function isBuiltIn(failed: FailedCheck, { figures, night, rules }: Knowledge): boolean {
+  const { checks = [], errors = [] } = figures.cell.builtInFailure ?? {};
+  // The list knows nothing about a limit that the user has set.
+  if (failed.check === stallCheck && night.maxStallSeconds !== undefined) return false;
+  return checks.includes(failed.check) && newErrorsOf(failed, errors, rules).length === 0;
+}
+
+function isAccepted(failed: FailedCheck, knowledge: Knowledge): boolean {
+  if (acceptedRunsOf(failed, knowledge).length === 0) return false;
+  return newErrorsOf(failed, knownErrorsOf(failed, knowledge), knowledge.rules).length === 0;
+}
+
+/** Returns the runs with tonight's settings in which a person has accepted that this check fails. */
+function acceptedRunsOf({ check, runs }: FailedCheck, { accepted }: Knowledge): RunSummary[] {
+  return accepted
+    .filter((each) => each.check === check)
+    .map(({ run }) => run)
+    .filter((run) => runs.every((tonight) => haveSameSettings(tonight, run)));
+}
+
+function knownErrorsOf(failed: FailedCheck, knowledge: Knowledge): string[] {
+  const listed = knowledge.figures.cell.builtInFailure?.errors ?? [];
+  return [...listed, ...errorNamesOf(acceptedRunsOf(failed, knowledge))];
+}
+
+/** The check for errors is known only for the same errors. Otherwise a known EIO would cover a new ESTALE. */
+function newErrorsOf({ check, runs }: FailedCheck, known: readonly string[], rules: Rules): string[] {
+  if (check !== errorCheck) return [];
+  return errorNamesOf(runs).filter((name) => !known.includes(name) && !rules.ignoredErrors.includes(name));
 }
 
 function errorNamesOf(runs: readonly RunSummary[]): string[] {
-  return runs.flatMap(({ errors }) => Object.keys(errors));
+  return [...new Set(runs.flatMap(({ errors }) => Object.keys(errors)))].sort();
 }
 
-/** Counts the accepted runs with tonight's settings in which a check passed, and in which it failed. */
-function acceptedResultsOf(
-  check: string,
-  { runs, withSameSettings }: CellFigures,
-  rules: Rules,
-): { passed: number; failed: number } {
-  const results = { passed: 0, failed: 0 };
-  for (const run of withSameSettings) {
-    if (failedUnderCurrentRules(run, runs, rules).includes(check)) results.failed += 1;
-    // A summary's `failed` includes the unknown checks.
-    else if (!run.failed.some(({ name }) => name === check)) results.passed += 1;
-  }
-  return results;
+function regressionOf(failed: FailedCheck, knowledge: Knowledge): NightFinding {
+  const { check, runs } = failed;
+  const share = `${runs.length} of ${counted(judgedRuns(knowledge.figures).length, 'run')}`;
+  const message = `${failureText(failed, knowledge)} in ${share}; ${whyNotKnown(failed, knowledge)}`;
+  const kind = check === lockCheck ? 'lost-lock' : 'verdict-rate';
+  return { kind, weight: 'regression', message, runs: idsOf(runs) };
 }
 
-export function knownCheckFailures({ cell, runs }: CellFigures, known: KnownChecks): KnownFailure[] {
-  const failure = (source: KnownFailure['source'], checks: string[], reason: string): KnownFailure[] => {
-    if (checks.length === 0) return [];
-    const message = `${checks.join(', ')} failed (${reason})`;
-    return [{ kind: 'failed-check', source, checks, message, runs: idsOf(runsFailing(runs, checks)) }];
-  };
-  const isByChance = cell.builtInFailure?.byChance === true;
-  const builtInReason = isByChance ? 'known to happen by chance on this stack' : 'known for this stack';
-  return [
-    ...failure('built-in', known.builtIn, builtInReason),
-    ...failure('baseline', known.alwaysFailing, 'as in the accepted runs'),
-  ];
+function failureText(failed: FailedCheck, knowledge: Knowledge): string {
+  if (failed.check === lockCheck) return 'a client lost its NFS lock';
+  const errors = newErrorsOf(failed, knownErrorsOf(failed, knowledge), knowledge.rules);
+  return errors.length === 0 ? `${failed.check} failed` : `${failed.check} failed with ${errors.join(', ')}`;
 }
 
-export function intermittentNotices(figures: CellFigures, known: KnownChecks, rules: Rules): NightFinding[] {
-  return known.intermittent.map((check) => {
-    const failing = runsFailing(figures.runs, [check]);
-    const { passed, failed } = acceptedResultsOf(check, figures, rules);
-    const message =
-      `${check} failed in ${failing.length} of ${counted(figures.runs.length, 'run')}; ` +
-      `it also failed in ${failed} of ${counted(passed + failed, 'accepted run')}`;
-    return { kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(failing) };
-  });
+function whyNotKnown(failed: FailedCheck, knowledge: Knowledge): string {
+  const { history } = knowledge.figures;
+  const wasAccepted = knowledge.accepted.some(({ check }) => check === failed.check);
+  if (wasAccepted && acceptedRunsOf(failed, knowledge).length === 0)
+    return 'this failure was accepted only with other settings';
+  if (wasAccepted) return 'it was accepted only with other errors';
+  if (history.length === 0) return 'nobody has accepted this failure';
+  const earlier = runsFailing(history, failed.check).length;
+  if (earlier === 0) return `this happened in none of ${counted(history.length, 'accepted run')}`;
+  return `this also happened in ${earlier} of ${counted(history.length, 'earlier run')}, but nobody has accepted it`;
 }
 
-/**
- * Returns a notice for failures that are not known, in a cell that has too few accepted runs to compare with.
- */
-export function failuresWithoutHistory(
-  { runs, history }: CellFigures,
-  known: KnownChecks,
-  rules: Rules,
-): NightFinding[] {
-  if (history.length >= rules.leastHistory) return [];
-  const knownChecks = [...known.builtIn, ...known.alwaysFailing, ...known.intermittent];
-  const newChecksOf = (run: RunSummary): string[] =>
-    failedChecks(run)
-      .filter((check) => !knownChecks.includes(check))
-      // `judgeLoss` reports the loss.
-      .filter((check) => check !== lossCheck || lossOf(run) === 0);
-  const fails = runs
-    .filter(({ verdict }) => verdict === 'fail')
-    .filter((run) => failedChecks(run).length === 0 || newChecksOf(run).length > 0);
-  if (fails.length === 0) return [];
-  const checks = [...new Set(fails.flatMap(newChecksOf))].sort();
-  const rate = `${fails.length} of ${counted(runs.length, 'run')} failed`;
+/** Returns a notice with the rates of an accepted failure that does not occur in every run. */
+function intermittentNotice({ check, runs }: FailedCheck, figures: CellFigures): NightFinding[] {
+  // A summary's `failed` includes the unknown checks.
+  const isUnknown = ({ failed }: RunSummary): boolean =>
+    failed.some(({ name, verdict }) => name === check && verdict === 'unknown');
+  const earlier = figures.withSameSettings.filter((run) => !isUnknown(run));
+  const failedEarlier = runsFailing(earlier, check).length;
+  if (failedEarlier === 0 || failedEarlier === earlier.length) return [];
   const message =
-    checks.length === 0
-      ? `${rate}; no history to compare with`
-      : `${rate} (${checks.join(', ')}); no history to compare with`;
-  return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(fails) }];
+    `${check} failed in ${runs.length} of ${counted(judgedRuns(figures).length, 'run')}; ` +
+    `it also failed in ${failedEarlier} of ${counted(earlier.length, 'accepted run')}`;
+  return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(runs) }];
 }
 
-function runsFailing(runs: readonly RunSummary[], checks: readonly string[]): RunSummary[] {
-  return runs.filter((run) => failedChecks(run).some((check) => checks.includes(check)));
+function knownFailureOf(
+  source: KnownFailure['source'],
+  failed: readonly FailedCheck[],
+  reason: string,
+): KnownFailure[] {
+  if (failed.length === 0) return [];
+  const checks = failed.map(({ check }) => check);
+  const runs = [...new Set(failed.flatMap((each) => idsOf(each.runs)))];
+  return [{ kind: 'failed-check', source, checks, message: `${checks.join(', ')} failed (${reason})`, runs }];
 }

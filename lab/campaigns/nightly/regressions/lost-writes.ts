@@ -3,7 +3,7 @@ import type { KnownFailure } from '../../../results/nights/known-failure.ts';
 import { lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { count, counted } from '../../../util/text/counted.ts';
-import { lossCheck, wasUndetectable } from './failed-checks.ts';
+import { lossCheck, type AcceptedFailure } from './failed-checks.ts';
 import { haveSameSettings, idsOf, type CellFigures } from './night-figures.ts';
 
 /** A loss may be this many times as large as the known loss. */
@@ -24,28 +24,25 @@ interface JudgedLoss {
 /**
  * Judges the lost and damaged writes of all of tonight's runs, including broken ones. A loss is a regression
  * unless it is known, and at most twice as large as the known loss.
- * @param acceptedLosses the cell's runs whose loss a person has accepted
  */
-export function judgeLoss(figures: CellFigures, acceptedLosses: readonly RunSummary[]): JudgedLoss {
+export function judgeLoss(figures: CellFigures, accepted: readonly AcceptedFailure[]): JudgedLoss {
   const { runs, unknown, otherHost, broken, history } = figures;
   const all = [...runs, ...unknown, ...otherHost, ...broken.flatMap(({ summary }) => summary ?? [])];
   const withLoss = all.filter(lossOf);
   const [first] = withLoss;
   if (first === undefined) return { findings: [], knownFailures: [] };
 
+  const acceptedLosses = accepted.filter(({ check }) => check === lossCheck).map(({ run }) => run);
   const withTheseSettings = acceptedLosses.filter((run) => haveSameSettings(run, first));
   const known = knownLossOf(figures, withTheseSettings);
   const worse = withLoss.filter((run) => known === undefined || exceeds(run, known));
   if (known !== undefined && worse.length === 0)
     return { findings: [], knownFailures: [knownFailureOf(withLoss, known)] };
 
-  if (worse.every((run) => wasUndetectable(run, history))) {
-    const message = `${lossText(worse)}; the NFS writer of the accepted runs could not detect such a small loss`;
-    return { findings: [finding('notice', message, worse)], knownFailures: [] };
-  }
   const message =
     known === undefined ? newLossText(worse, history, acceptedLosses) : largerLossText(worse, known);
-  return { findings: [finding('regression', message, worse)], knownFailures: [] };
+  const regression: NightFinding = { kind: 'lost-write', weight: 'regression', message, runs: idsOf(worse) };
+  return { findings: [regression], knownFailures: [] };
 }
 
 function knownLossOf({ cell }: CellFigures, accepted: readonly RunSummary[]): KnownLoss | undefined {
@@ -107,8 +104,4 @@ function lossText(runs: readonly RunSummary[]): string {
 function perRun({ lost, damaged }: KnownLoss): string {
   if (damaged === 0) return `${count(lost)} per run`;
   return `${count(lost)} lost and ${count(damaged)} damaged per run`;
-}
-
-function finding(weight: NightFinding['weight'], message: string, runs: readonly RunSummary[]): NightFinding {
-  return { kind: 'lost-write', weight, message, runs: idsOf(runs) };
 }

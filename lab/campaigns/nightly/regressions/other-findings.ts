@@ -1,46 +1,9 @@
 import type { NightFinding, Rules } from '../../../results/nights/judgement.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Night } from '../../../results/nights/night.ts';
-import { lockCheck, wasOverlapIgnored } from './failed-checks.ts';
 import { idsOf, type CellFigures } from './night-figures.ts';
 import { counted } from '../../../util/text/counted.ts';
 import { secondsText } from './words.ts';
-
-type Weight = NightFinding['weight'];
-
-/**
- * Returns a notice if two servers were active so briefly that the older `lab` of the accepted runs would have
- * ignored it.
- */
-export function brieflyTwoActive({ runs, history }: CellFigures): NightFinding[] {
-  const short = runs.filter((run) => wasOverlapIgnored(run, history));
-  if (short.length === 0) return [];
-  const ms = Math.round(Math.max(...short.map(({ overlapMs }) => overlapMs)));
-  const message = `two servers were active for ${ms} ms in ${counted(short.length, 'run')}; the older lab that made the accepted runs ignored such short overlaps`;
-  return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(short) }];
-}
-
-/**
- * Reports runs in which a client lost its lock, unless that is a known failure or also happened in an
- * accepted run.
- */
-export function lostLocks(
-  { cell, runs, history, withSameSettings }: CellFigures,
-  rules: Rules,
-): NightFinding[] {
-  if (cell.builtInFailure?.checks?.includes(lockCheck) === true) return [];
-  const withLoss = runs.filter(({ lock }) => lock === 'lost');
-  if (withLoss.length === 0 || [...history, ...withSameSettings].some(({ lock }) => lock === 'lost'))
-    return [];
-  const kept = history.filter(({ lock }) => lock === 'kept').length;
-  const message = `a client lost its NFS lock in ${withLoss.length} of ${counted(runs.length, 'run')}`;
-  const finding = (weight: Weight, suffix: string): NightFinding[] => [
-    { kind: 'lost-lock', weight, message: `${message}${suffix}`, runs: idsOf(withLoss) },
-  ];
-  if (kept >= rules.leastHistory) return finding('regression', `; none in ${counted(kept, 'accepted run')}`);
-  if (kept === 0) return finding('notice', history.length === 0 ? '' : '; not checked in accepted runs');
-  return finding('notice', `; checked in only ${counted(kept, 'accepted run')}`);
-}
 
 /** Reports client errors that are no known failure, and did not occur in any accepted run. */
 export function newErrors(

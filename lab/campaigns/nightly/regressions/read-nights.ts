@@ -1,40 +1,16 @@
 import { existsSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { z } from 'zod';
-import { CellJudgement, Judgement, Rules } from '../../../results/nights/judgement.ts';
+import type { CellJudgement } from '../../../results/nights/judgement.ts';
 import type { RunRecord } from '../../../results/record.ts';
 import { emptyBaseline, readBaseline } from '../../../results/store/baseline-file.ts';
 import type { Store } from '../../../results/store.ts';
 import { versionsOfRun } from '../../../results/summarise.ts';
-import { nightDirectory, readNights } from '../../../results/store/night-files.ts';
+import { readJudgement } from '../../../results/store/judgement-file.ts';
+import { readNights } from '../../../results/store/night-files.ts';
 import type { NightSources } from './gather-night.ts';
-import { readJson, reasonOf } from '../../../util/input/strict-schema.ts';
-import { replaceFile } from '../../../util/files/files.ts';
+import { reasonOf } from '../../../util/input/strict-schema.ts';
 import { inOrderOfHistory, type Night } from '../../../results/nights/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-
-/**
- * This file holds the judgement made when the night ended. Later changes to the accepted history do not
- * affect it.
- */
-const judgementFile = 'judgement.json';
-
-const StoredJudgement = z.looseObject({
-  cells: z.array(z.looseObject({ cell: z.string(), verdict: CellJudgement.shape.verdict })),
-  rules: Rules,
-  verdict: Judgement.shape.verdict,
-});
-type StoredJudgement = z.infer<typeof StoredJudgement>;
-
-/** Returns the stored judgement; undefined if it is missing or unreadable. */
-export async function readJudgement(folder: string, night: string): Promise<StoredJudgement | undefined> {
-  return await readJson(join(nightDirectory(folder, night), judgementFile), StoredJudgement);
-}
-
-export async function saveJudgement(folder: string, judgement: Judgement): Promise<void> {
-  const file = join(nightDirectory(folder, judgement.night), judgementFile);
-  await replaceFile(file, `${JSON.stringify(judgement, null, 2)}\n`);
-}
 
 /**
  * Returns the nights of a results folder, oldest first.

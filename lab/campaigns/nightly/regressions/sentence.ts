@@ -25,12 +25,11 @@ export function verdictSentence(
     case 'first-night':
       return sentence(
         `First night: ${counted(cells.length, 'cell')} measured, without an earlier night to compare with`,
-        failingText(cells),
         caveats,
       );
     case 'unchanged':
       if (cells.length === 0) return 'Unchanged: this part of the night has nothing to run.';
-      return sentence(`Unchanged: ${comparedText(cells)}`, failingText(cellsWith('first-night')), caveats);
+      return sentence(`Unchanged: ${comparedText(cells)}`, caveats);
   }
 }
 
@@ -112,11 +111,4 @@ function knownFailuresText(cells: readonly CellJudgement[]): string {
   );
   if (losing.length === 0) return `known failures in ${counted(failing.length, 'cell')}`;
   return `known failures in ${counted(failing.length, 'cell')}, with lost writes in ${losing.length}`;
-}
-
-/** Describes the failed runs of cells that have no history. Such failures are not regressions. */
-function failingText(cells: readonly CellJudgement[]): string {
-  const failing = cells.filter(({ findings }) => findings.some(({ kind }) => kind === 'verdict-rate'));
-  if (failing.length === 0) return '';
-  return `failed runs in ${counted(failing.length, 'new cell')} (${keysOf(failing)})`;
 }

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { concludeNight } from '../../../../lab/campaigns/nightly/conclude-night.ts';
-import { serviceStays } from '../../../../lab/checks/service-stays.ts';
 import { stallWithinBudget } from '../../../../lab/checks/stall-within-budget.ts';
 import { Rules } from '../../../../lab/results/nights/judgement.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
@@ -35,28 +34,16 @@ describe('a night in which a check fails that all accepted runs passed', () => {
   }
   const failing = () => judgeRun(recordWithStallOutside(), [stallWithinBudget]);
 
-  it('is a regression if they still pass it', async () => {
+  const regression =
+    'regressed: stall-within-budget failed in 2 of 2 runs; this happened in none of 2 accepted runs';
+
+  it('is a regression', async () => {
     await conclude(21, exampleRecord());
-    expect(await conclude(22, failing())).to.match(/^regressed: .*first time: stall-within-budget$/);
+    expect(await conclude(22, failing())).to.equal(regression);
   });
 
-  it('is unchanged if their records show the same stall, which an older lab overlooked', async () => {
+  it('is a regression although their records show the same stall, which an older lab overlooked', async () => {
     await conclude(21, { ...recordWithStallOutside(), verdict: 'pass' });
-    expect(await conclude(22, failing())).to.match(
-      /^unchanged: 2 runs failed because the rules are stricter/,
-    );
+    expect(await conclude(22, failing())).to.equal(regression);
   });
-
-  for (const [before, accepted, expected] of [
-    [
-      'had no takeover',
-      exampleRecord({ tenures: exampleRecord().tenures.slice(0, 1) }),
-      /^regressed: .*service-stays$/,
-    ],
-    ['had one, which an older lab did not check', exampleRecord(), /^unchanged: .*the rules are stricter/],
-  ] as const)
-    it(`judges a takeover by today's rules if the accepted runs ${before}`, async () => {
-      await conclude(21, accepted);
-      expect(await conclude(22, judgeRun(exampleRecord(), [serviceStays]))).to.match(expected);
-    });
 });

@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -8,6 +8,7 @@ import { Rules } from '../../../../lab/results/nights/judgement.ts';
 import type { BuiltInFailure } from '../../../../lab/results/nights/known-failure.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { readBaseline } from '../../../../lab/results/store/baseline-file.ts';
+import { readNights } from '../../../../lab/results/store/night-files.ts';
 import { aHostClass, keepWhole, nightOf, type NightRun } from '../../../fixtures/night-folders.ts';
 import { smallRecord } from '../../../fixtures/runs.ts';
 
@@ -18,6 +19,10 @@ function run(scenario: string, lost: number, changes: Partial<RunRecord> = {}): 
   const clients = template.clients.map((client, i) => ({ ...client, lost: i === 0 ? lost : 0, damaged: 0 }));
   const checks: RunRecord['checks'] = [{ name: 'no-acknowledged-write-lost', verdict, message: '' }];
   return { stack: 'mine', scenario, stallSeconds: 28, changes: { verdict, clients, checks, ...changes } };
+}
+
+function runFailing(check: string): NightRun {
+  return run('halt', 0, { verdict: 'fail', checks: [{ name: check, verdict: 'fail', message: '' }] });
 }
 
 describe('nights in a row', () => {
@@ -60,7 +65,9 @@ describe('nights in a row', () => {
     expect(await night([run('cut', 40)])).to.equal(1);
     expect(await night([run('cut', 40)])).to.equal(1);
     const { acceptance } = await acceptByHand(out, undefined, note);
-    expect(acceptance.accepted).to.deep.equal([{ cell: 'mine/cut', runs: 1, afresh: true, largestLoss: 40 }]);
+    expect(acceptance.accepted).to.deep.equal([
+      { cell: 'mine/cut', runs: 1, afresh: true, largestLoss: 40, failedChecks: [] },
+    ]);
     expect(await judge(), 'the accepted night itself').to.equal(0);
     expect(await night([run('cut', 40)])).to.equal(0);
     expect(await night([run('cut', 40), run('halt', 1)]), 'a new loss').to.equal(1);
@@ -92,20 +99,65 @@ describe('nights in a row', () => {
     expect(await night([run('cut', 40)], undefined, rules)).to.equal(1);
   });
 
-  it('know the losses in a baseline that an older lab wrote', async () => {
-    const old = await keepWhole(out, nightOf([run('cut', 40)], { id: newest() }));
-    const runs = old.attempts.map((attempt) => attempt.run);
-    const accepted = { runs, anchor: runs, last: { night: old.id, by: 'hand' } };
-    const baseline = { schema: 1, cells: { 'mine/cut': { [aHostClass]: accepted } } };
-    await writeFile(join(out, 'baseline.json'), JSON.stringify(baseline));
-    expect(await night([run('cut', 60)])).to.equal(0);
-    expect(await night([run('cut', 81)])).to.equal(1);
+  it('are red from the first one on while a check fails, until a person accepts one', async () => {
+    const lostLock = [runFailing('locks-kept')];
+    for (const nth of ['first', 'second', 'third']) expect(await night(lostLock), nth).to.equal(1);
+    expect(await acceptedCells()).to.deep.equal([]);
+    const { acceptance } = await acceptByHand(out, undefined, note);
+    expect(acceptance.accepted[0]?.failedChecks).to.deep.equal(['locks-kept']);
+    for (const nth of ['first', 'second', 'third']) expect(await night(lostLock), nth).to.equal(0);
+    expect(await night([runFailing('never-two-active')]), 'another check').to.equal(1);
+  });
+
+  it('are red once a failed check is no longer on the list of a built-in stack', async () => {
+    const split = [runFailing('never-two-active')];
+    expect(await night(split, { checks: ['never-two-active'] })).to.equal(0);
+    expect(await night(split, { checks: ['never-two-active'] })).to.equal(0);
+    expect(await night(split)).to.equal(1);
+  });
+
+  describe('after a baseline of version 1', () => {
+    /** Writes a baseline with the runs of these nights. */
+    async function writeBaseline(by: 'hand' | 'unchanged'): Promise<void> {
+      const { nights } = await readNights(out);
+      const [{ cell = '' } = {}] = nights[0]?.attempts ?? [];
+      const runs = nights.flatMap(({ attempts }) => attempts.map((attempt) => attempt.run));
+      const accepted = { runs, anchor: runs, automaticLosses: [], last: { night: newest(), by } };
+      const baseline = { schema: 1, cells: { [cell]: { [aHostClass]: accepted } } };
+      await writeFile(join(out, 'baseline.json'), JSON.stringify(baseline));
+    }
+
+    for (const [harm, runs] of [
+      ['a loss', [run('cut', 40)]],
+      ['a failed check', [runFailing('locks-kept')]],
+    ] as const) {
+      it(`know ${harm} if the last acceptance was by hand`, async () => {
+        await keepWhole(out, nightOf([...runs], { id: newest() }));
+        await writeBaseline('hand');
+        expect(await night([...runs])).to.equal(0);
+      });
+
+      it(`know ${harm} that was a regression, because only a person can have accepted that`, async () => {
+        expect(await night([...runs])).to.equal(1);
+        await writeBaseline('unchanged');
+        expect(await night([...runs])).to.equal(0);
+        await rm(join(out, 'nights', 'night-20261111T010000Z', 'judgement.json'));
+        expect(await night([...runs]), 'once the baseline has been written again').to.equal(0);
+      });
+
+      it(`stay red for ${harm} that was accepted automatically`, async () => {
+        await keepWhole(out, nightOf([...runs], { id: newest() }));
+        await writeBaseline('unchanged');
+        expect(await night([...runs])).to.equal(1);
+        expect(await night([...runs])).to.equal(1);
+        expect(await acceptedCells()).to.have.length(1);
+      });
+    }
   });
 
   it('give the other cells a baseline although one regressed', async () => {
     expect(await night([run('cut', 40), run('halt', 0)])).to.equal(1);
     expect(await acceptedCells()).to.deep.equal(['mine/halt']);
-    expect(await readFile(join(out, 'baseline.json'), 'utf8')).not.to.contain('automaticLosses');
   });
 
   for (const outcome of ['infrastructure', 'measured'] as const)

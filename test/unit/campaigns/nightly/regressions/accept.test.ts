@@ -21,15 +21,21 @@ function idsOf(runs: readonly RunSummary[] | undefined): string[] | undefined {
 }
 
 const before: Baseline = {
-  schema: 1,
+  schema: 2,
   cells: {
     [key]: {
       [hostClass]: {
         runs: ['old-1', 'old-2'],
         anchor: ['old-1', 'old-2'],
+        byHand: [],
         last: { night: 'old', by: 'unchanged' },
       },
-      'kvm / other': { runs: ['kvm-1'], anchor: ['kvm-1'], last: { night: 'kvm', by: 'hand' } },
+      'kvm / other': {
+        runs: ['kvm-1'],
+        anchor: ['kvm-1'],
+        byHand: ['kvm-1'],
+        last: { night: 'kvm', by: 'hand' },
+      },
     },
   },
 };
@@ -60,6 +66,7 @@ describe('accepting a night', () => {
     expect(entry(acceptance)).to.deep.equal({
       runs: ['old-1', 'old-2', 'tonight-1', 'tonight-2', 'tonight-3'],
       anchor: ['old-1', 'old-2', 'tonight-1', 'tonight-2', 'tonight-3'],
+      byHand: [],
       last: { night: 'tonight', by: 'unchanged' },
     });
     expect(acceptance.baseline.cells[key]?.['kvm / other']).to.deep.equal(before.cells[key]?.['kvm / other']);
@@ -84,7 +91,9 @@ describe('accepting a night', () => {
 
   it('begins a cell anew by hand where it is not as before, and adds to it where it is', () => {
     const anew = accepted('hand', 'regressed');
-    expect(anew.accepted).to.deep.equal([{ cell: key, runs: 3, afresh: true, largestLoss: 0 }]);
+    expect(anew.accepted).to.deep.equal([
+      { cell: key, runs: 3, afresh: true, largestLoss: 0, failedChecks: [] },
+    ]);
     expect(entry(anew)?.runs).to.deep.equal(['tonight-1', 'tonight-2', 'tonight-3']);
     const added = accepted('hand', 'unchanged');
     expect(entry(added)?.runs).to.have.length(5);

@@ -18,7 +18,7 @@ function sourcesOf(
   return {
     runs: nights.flatMap(({ night, records }) => records.map((record) => summaryOf(record, night.id))),
     nights: nights.map(({ night }) => night),
-    baseline: { schema: 1, cells: {} },
+    baseline: { schema: 2, cells: {} },
     unreadable: [],
     earlierVerdicts: new Map(),
     runsWithReport: new Set(),
@@ -87,12 +87,13 @@ describe('what the reports of a night are drawn from', () => {
     const before = nightOf([once(1)], { id: 'night-1' });
     const { night } = nightOf([once(2)], { id: 'night-0' });
     const baseline: NightSources['baseline'] = {
-      schema: 1,
+      schema: 2,
       cells: {
         'a/hard-halt': {
           [night.hostClass]: {
             runs: ['1-a-hard-halt-1'],
             anchor: [],
+            byHand: [],
             last: { night: 'night-1', by: 'unchanged' },
           },
         },
@@ -112,10 +113,13 @@ describe('what the reports of a night are drawn from', () => {
     const before = nightOf([once(1), once(2, { changes: elsewhere })], { id: 'night-1' });
     const last = { night: 'night-1', by: 'unchanged' as const };
     const hosts = Object.fromEntries(
-      sourcesOf([before]).runs.map(({ id, hostClass }) => [hostClass, { runs: [id], anchor: [], last }]),
+      sourcesOf([before]).runs.map(({ id, hostClass }) => [
+        hostClass,
+        { runs: [id], anchor: [], byHand: [], last },
+      ]),
     );
     const sources = sourcesOf([before, nightOf([once(3, { changes: elsewhere })], { id: 'night-2' })], {
-      baseline: { schema: 1, cells: { 'a/hard-halt': hosts } },
+      baseline: { schema: 2, cells: { 'a/hard-halt': hosts } },
     });
     const { history, trend } = gatherNight('night-2', sources, rules);
     expect(history.get('a/hard-halt')?.map(({ id }) => id)).to.deep.equal(['1-a-hard-halt-2']);

@@ -13,7 +13,7 @@ import {
 import { runsWithOtherVersions } from '../../../../../lab/campaigns/nightly/regressions/suspects.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
 import { expectGolden } from '../../../../golden.ts';
-import { key, nightOf, nightWith, runsOf, usualStalls } from './night-of.ts';
+import { acceptedByHand, key, nightOf, nightWith, runsOf, usualStalls } from './night-of.ts';
 
 const asBefore = [28.2, 28.7, 27.8, 28.5, 28.1];
 const slower = [38.2, 38.9, 37.8, 38.5, 38.1];
@@ -45,14 +45,15 @@ describe('a night that is as before', () => {
     expect(judgement.cells[0]).to.include({ verdict: 'unchanged', phase: null });
   });
 
-  it('is unchanged where it fails as before', () => {
+  it('is unchanged where it fails as a person has accepted', () => {
     const failing: Partial<RunSummary> = {
       verdict: 'fail',
       failed: [{ name: 'never-two-active', verdict: 'fail', message: 'two' }],
     };
-    const judged = nightWith(runsOf('tonight', asBefore, failing), {
-      history: new Map([[key, runsOf('before', usualStalls, failing)]]),
-    });
+    const judged = nightWith(
+      runsOf('tonight', asBefore, failing),
+      acceptedByHand(runsOf('before', usualStalls, failing)),
+    );
     expect(judgeNight(judged).verdict).to.equal('unchanged');
   });
 });
@@ -63,8 +64,7 @@ describe('a cell that always fails', () => {
     failed: [{ name: 'redundancy-restored', verdict: 'fail', message: '' }, ...more],
   });
   const verdictOf = (tonight: Partial<RunSummary>, ...history: RunSummary[][]) =>
-    judgeNight(nightWith(runsOf('tonight', asBefore, tonight), { history: new Map([[key, history.flat()]]) }))
-      .verdict;
+    judgeNight(nightWith(runsOf('tonight', asBefore, tonight), acceptedByHand(history.flat()))).verdict;
   const usual = runsOf('before', usualStalls, failing());
 
   it('makes the night incomplete if its data is no longer verified', () => {
@@ -204,19 +204,15 @@ describe('verdicts, errors and losses', () => {
     }
   });
 
-  it('condemn a lock that was always kept and is lost now; with little to compare it is told', () => {
+  it('condemn a lost lock, whatever the earlier runs show', () => {
     const judged = nightWith(oneWith({ lock: 'lost' }));
-    expect(finding(judged, 'lost-lock')).to.deep.include({
-      weight: 'regression',
-      runs: ['tonight-3'],
-    });
-    expect(cellOf(judged).verdict).to.equal('regressed');
-    for (const lock of ['none', null] as const) {
+    for (const lock of ['kept', 'none', 'lost', null] as const) {
       const history = new Map([[key, runsOf('before', usualStalls, { lock })]]);
-      expect(finding({ ...judged, history }, 'lost-lock')?.weight).to.equal('notice');
+      expect(finding({ ...judged, history }, 'lost-lock')).to.deep.include({
+        weight: 'regression',
+        runs: ['tonight-3'],
+      });
     }
-    const always = new Map([[key, runsOf('before', usualStalls, { lock: 'lost' })]]);
-    expect(finding({ ...judged, history: always }, 'lost-lock')).to.equal(undefined);
     expect(finding(nightWith(oneWith({ lock: 'unknown' })), 'lost-lock')).to.equal(undefined);
   });
 
@@ -240,52 +236,12 @@ describe('verdicts, errors and losses', () => {
     expect(finding({ ...judged, history }, 'verdict-rate')?.message).to.contain('never-two-active');
   });
 
-  it('condemn more fails than chance makes, and not those that it may', () => {
-    const sometimes = runsOf('before', [...usualStalls, ...usualStalls, ...usualStalls]).map((run, i) =>
-      i % 10 === 0 ? { ...run, id: `b-${i}`, ...failed('stall-within-budget') } : run,
-    );
-    // With tonight's settings, a check that sometimes fails would give only a notice.
-    const history = new Map([[key, sometimes.map((run) => ({ ...run, settings: { deadtime: 30 } }))]]);
-    const one = nightWith(oneWith(failed('stall-within-budget')), { history });
-    expect(finding(one, 'verdict-rate')).to.equal(undefined);
-    const all = nightWith(runsOf('tonight', asBefore, failed('stall-within-budget')), { history });
-    expect(finding(all, 'verdict-rate')?.weight).to.equal('regression');
-  });
-
-  it('do not blame the cluster for rules that became stricter', () => {
-    const failing = (
-      harm: Partial<RunSummary>,
-      names: string[],
-      history: Partial<RunSummary> = harm,
-    ): JudgeInput =>
-      nightWith(
-        runsOf('tonight', asBefore, {
-          ...harm,
-          verdict: 'fail',
-          failed: names.map((name) => ({ name, verdict: 'fail', message: '' })),
-        }),
-        { history: new Map([[key, runsOf('before', usualStalls, history)]]) },
-      );
-    const soft = failing({ errors: { EIO: 3 }, lock: 'lost' }, ['no-failed-operation', 'locks-kept']);
-    expect(cellOf(soft).verdict).to.equal('unchanged');
-    expect(finding(soft, 'verdict-rate')).to.deep.include({ weight: 'notice' });
-    expect(finding(soft, 'verdict-rate')?.message).to.contain('the rules are stricter');
-
-    const split = failing({ lost: 40, lossExpected: true }, ['no-acknowledged-write-lost']);
-    expect(cellOf({ ...split, acceptedLosses: split.history }).verdict).to.equal('unchanged');
-    const untested = failing({ lock: 'lost' }, ['locks-kept'], { lock: null });
-    expect(cellOf(untested).verdict).to.equal('unchanged');
-
-    const tighter = failing({ budgets: [20] }, ['stall-within-budget'], { budgets: [88] });
-    expect(cellOf(tighter).verdict).to.equal('unchanged');
-    const retuned = failing({ budgets: [20], settings: { deadtime: 5 } }, ['stall-within-budget'], {
-      budgets: [88],
-      settings: { deadtime: 30 },
+  it('are an improvement if far fewer runs fail', () => {
+    const history = acceptedByHand(runsOf('before', usualStalls, failed('stall-within-budget')));
+    expect(finding(nightWith(runsOf('tonight', asBefore), history), 'verdict-rate')).to.include({
+      weight: 'improvement',
+      message: '0 of 5 runs failed, compared with 10 of 10 accepted runs',
     });
-    expect(cellOf(retuned).verdict).to.equal('regressed');
-
-    const worse = failing({ errors: { EIO: 3 }, lock: 'lost' }, ['no-failed-operation', 'locks-kept'], {});
-    expect(cellOf(worse).verdict).to.equal('regressed');
   });
 
   it('do not count errors that are ignored', () => {
@@ -346,11 +302,9 @@ describe('a night that is not whole', () => {
     expect(judgeNight(judged(slower)).verdict).to.equal('regressed');
   });
 
-  it('is a first night without a history, and says what fails', () => {
-    const tonight = runsOf('tonight', asBefore, { verdict: 'fail', failed: [] });
-    const judged = nightWith(tonight, { history: new Map() });
+  it('is a first night without a history', () => {
+    const judged = nightWith(runsOf('tonight', asBefore), { history: new Map() });
     expect(judgeNight(judged).verdict).to.equal('first-night');
-    expect(finding(judged, 'verdict-rate')?.weight).to.equal('notice');
   });
 });
 

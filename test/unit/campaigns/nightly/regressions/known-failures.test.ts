@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { judgeNight, type JudgeInput } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
 import type { BuiltInFailure } from '../../../../../lab/results/nights/known-failure.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
-import { key, nightWith, runsOf } from './night-of.ts';
+import { acceptedByHand, key, nightWith, runsOf } from './night-of.ts';
 
 type Harm = Partial<RunSummary>;
 
@@ -30,8 +30,8 @@ function runsWith(night: string, harms: readonly Harm[]): RunSummary[] {
 function inputOf({ tonight, accepted = [], byHand = [], builtIn, maxStallSeconds }: Case): JudgeInput {
   const handRuns = runsWith('hand', byHand);
   const input = nightWith(runsWith('tonight', tonight), {
+    ...acceptedByHand(handRuns),
     history: new Map([[key, [...handRuns, ...runsWith('before', accepted)]]]),
-    acceptedLosses: new Map([[key, handRuns]]),
   });
   const cells = input.night.cells.map((cell) => ({ ...cell, builtInFailure: builtIn }));
   return { ...input, night: { ...input.night, cells, maxStallSeconds } };
@@ -97,13 +97,13 @@ describe('a known loss of a built-in stack', () => {
     const tonight = [losing(100, 'no-kernel-crash')];
     const known = 'known: 100 acknowledged writes lost in 1 run (known for this stack: 100 per run)';
     expect(judged({ builtIn, tonight })).to.deep.equal([
-      'first-night',
-      'notice: 1 of 1 run failed (no-kernel-crash); no history to compare with',
+      'regressed',
+      'regression: no-kernel-crash failed in 1 of 1 run; nobody has accepted this failure',
       known,
     ]);
     expect(judged({ builtIn, tonight, accepted: [losing(100), losing(100)] })).to.deep.equal([
       'regressed',
-      'regression: 1 of 1 run failed, compared with 2 of 2 accepted runs; failed for the first time: no-kernel-crash',
+      'regression: no-kernel-crash failed in 1 of 1 run; this happened in none of 2 accepted runs',
       known,
     ]);
   });
@@ -145,8 +145,8 @@ describe('a known failed check of a built-in stack', () => {
     ).to.deep.equal(['unchanged', 'known: locks-kept, no-failed-operation failed (known for this stack)']);
     const tonight = [{ ...harm, errors: { EIO: 2, ESTALE: 1 } }];
     expect(judged({ builtIn, tonight })).to.deep.equal([
-      'first-night',
-      'notice: 1 of 1 run failed (no-failed-operation); no history to compare with',
+      'regressed',
+      'regression: no-failed-operation failed with ESTALE in 1 of 1 run; nobody has accepted this failure',
       'known: locks-kept failed (known for this stack)',
     ]);
     expect(judged({ builtIn, accepted: twoPasses, tonight }))
@@ -200,48 +200,72 @@ describe('a loss that is on no list', () => {
   });
 });
 
-describe('a check that failed in accepted runs', () => {
+describe('a failed check that is on no list', () => {
   const split = failing('never-two-active');
   const passes = Array.from({ length: 9 }, (): Harm => ({}));
   const fiveSplits = Array.from({ length: 5 }, () => split);
 
-  it('is a known failure if it failed in all of them', () => {
-    expect(judged({ accepted: [split, split], tonight: [split] })).to.deep.equal([
-      'unchanged',
-      'known: never-two-active failed (as in the accepted runs)',
+  it('is a regression in a first night', () => {
+    expect(judged({ tonight: [split] })).to.deep.equal([
+      'regressed',
+      'regression: never-two-active failed in 1 of 1 run; nobody has accepted this failure',
     ]);
   });
 
-  it('gives only a notice if it also passed, however often it fails tonight', () => {
-    expect(judged({ accepted: [split, ...passes], tonight: fiveSplits })).to.deep.equal([
+  it('is a regression although it failed in runs that were accepted automatically', () => {
+    expect(judged({ accepted: [split, split], tonight: [split] })).to.deep.equal([
+      'regressed',
+      'regression: never-two-active failed in 1 of 1 run; this also happened in 2 of 2 earlier runs, but nobody has accepted it',
+    ]);
+    expect(judged({ accepted: [split, ...passes], tonight: [split, ...passes] })[0]).to.equal('regressed');
+  });
+
+  it('is a regression in a run that is not compared, because it was made on another kind of host', () => {
+    const elsewhere = { ...split, hostClass: 'kvm / other / 8 cores' };
+    expect(judged({ tonight: [{}, {}, elsewhere] })[0]).to.equal('regressed');
+  });
+
+  it('is known once a person has accepted it, also on another kind of host', () => {
+    const known = 'known: never-two-active failed (accepted)';
+    expect(judged({ byHand: [split, split], tonight: [split] })).to.deep.equal(['unchanged', known]);
+    const elsewhere = { ...split, hostClass: 'kvm / other / 8 cores' };
+    expect(judged({ byHand: [split], tonight: [elsewhere] })).to.deep.equal(['first-night', known]);
+  });
+
+  it('has a notice with its rates if it was accepted, and also passed', () => {
+    expect(judged({ byHand: [split], accepted: passes, tonight: fiveSplits })).to.deep.equal([
       'unchanged',
       'notice: never-two-active failed in 5 of 5 runs; it also failed in 1 of 10 accepted runs',
+      'known: never-two-active failed (accepted)',
     ]);
   });
 
-  it('does not cover a check that always passed', () => {
+  it('is not covered by the acceptance of another check', () => {
     const tonight = [failing('never-two-active', 'replicas-identical')];
-    expect(judged({ accepted: [split, ...passes], tonight }).slice(0, 2)).to.deep.equal([
+    expect(judged({ byHand: [split, split], tonight })).to.deep.equal([
       'regressed',
-      'regression: 1 of 1 run failed, compared with 1 of 10 accepted runs; failed for the first time: replicas-identical',
+      'regression: replicas-identical failed in 1 of 1 run; this happened in none of 2 accepted runs',
+      'known: never-two-active failed (accepted)',
     ]);
   });
 
-  it('regresses if it fails more often after a change of settings', () => {
-    const tonight = fiveSplits.map((harm) => ({ ...harm, ...otherSettings }));
-    expect(judged({ accepted: [split, ...passes], tonight })).to.deep.equal([
+  it('is not covered by an acceptance with other settings', () => {
+    expect(judged({ byHand: [split], tonight: [{ ...split, ...otherSettings }] })).to.deep.equal([
       'regressed',
-      'regression: 5 of 5 runs failed, compared with 1 of 10 accepted runs; failed more often: never-two-active',
+      'regression: never-two-active failed in 1 of 1 run; this failure was accepted only with other settings',
     ]);
   });
 
-  it('gives only a notice in virtual time, although the newest accepted run passed', () => {
-    const virtual = { hostClass: 'virtual', seed: 1, repeat: 1 };
-    const lostLock: Harm = { ...failing('locks-kept'), lock: 'lost', ...virtual };
-    expect(judged({ accepted: [lostLock, virtual], tonight: [lostLock] })).to.deep.equal([
-      'unchanged',
-      'notice: locks-kept failed in 1 of 1 run; it also failed in 1 of 2 accepted runs',
+  it('is not covered by an acceptance of other errors', () => {
+    const withErrors = (errors: RunSummary['errors']): Harm => ({
+      ...failing('no-failed-operation'),
+      errors,
+    });
+    const byHand = [withErrors({ EIO: 1 })];
+    expect(judged({ byHand, tonight: [withErrors({ EIO: 9 })] })[0]).to.equal('first-night');
+    expect(judged({ byHand, tonight: [withErrors({ EIO: 1, ESTALE: 1 })] })).to.deep.equal([
+      'regressed',
+      'regression: no-failed-operation failed with ESTALE in 1 of 1 run; it was accepted only with other errors',
     ]);
-    expect(judged({ accepted: [virtual, virtual], tonight: [lostLock] })[0]).to.equal('regressed');
   });
 });

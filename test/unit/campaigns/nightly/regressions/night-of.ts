@@ -1,4 +1,5 @@
 import { Rules } from '../../../../../lab/results/nights/judgement.ts';
+import { harmsOf } from '../../../../../lab/campaigns/nightly/regressions/failed-checks.ts';
 import type { JudgeInput } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
 import { cellKey, type Night } from '../../../../../lab/results/nights/night.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
@@ -43,6 +44,14 @@ export function nightWith(tonight: readonly RunSummary[], changes: Partial<Judge
     versionsOf: () => undefined,
     ...changes,
   };
+}
+
+/** The input of a night whose history a person has accepted. */
+export function acceptedByHand(
+  runs: readonly RunSummary[],
+): Pick<JudgeInput, 'history' | 'acceptedFailures'> {
+  const failures = runs.flatMap((run) => harmsOf(run).map((check) => ({ check, run })));
+  return { history: new Map([[key, runs]]), acceptedFailures: new Map([[key, failures]]) };
 }
 
 export function nightOf(tonight: readonly RunSummary[], repeats = tonight.length || 5): Night {

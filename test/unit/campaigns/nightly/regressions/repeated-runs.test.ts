@@ -149,26 +149,6 @@ describe('a night in virtual time', () => {
     ]);
   });
 
-  it('regresses if other settings make a check fail in more of the same repeats, but not in another or a new one', () => {
-    const failed = [{ name: 'locks-kept', verdict: 'fail' as const, message: 'lost' }];
-    const failingIn = (night: string, ...fails: boolean[]) =>
-      repeats(
-        night,
-        fails.map(() => 9.9),
-      ).map((run, n) =>
-        fails[n] ? { ...run, verdict: 'fail' as const, lock: 'lost' as const, failed } : run,
-      );
-    const history = new Map([
-      [key, failingIn('before', true, false).map((run) => ({ ...run, settings: { deadtime: 30 } }))],
-    ]);
-    const verdictOf = (...fails: boolean[]) => judged(failingIn('tonight', ...fails), { history }).verdict;
-    expect([verdictOf(true, true), verdictOf(false, true), verdictOf(true, false, true)]).to.deep.equal([
-      'regressed',
-      'unchanged',
-      'unchanged',
-    ]);
-  });
-
   it('regresses if a second service stalls longer, and quotes that stall although another moved too', () => {
     const withWebStall = (night: string, seconds: number) => {
       const { windows, budgets } = summaryOf(recordWithSecondService(seconds), null);
@@ -241,16 +221,11 @@ describe('the first night after runs that saw less', () => {
     expect(judged(repeats('tonight', [29.9, 30.4], { settings }), { history }).verdict).to.equal('regressed');
   });
 
-  for (const [check, small, large, notice] of [
-    ['no-acknowledged-write-lost', { lost: 62 }, { lost: 63 }, 'could not detect such a small loss'],
-    ['never-two-active', { overlapMs: 250 }, { overlapMs: 251 }, 'ignored such short overlaps'],
+  for (const [check, small] of [
+    ['no-acknowledged-write-lost', { lost: 62 }],
+    ['never-two-active', { overlapMs: 250 }],
   ] as const)
-    it(`reports a failure of ${check} that they could not see as a notice, and any other as a regression`, () => {
-      const { verdict, cells } = judged(failing(check, small), { history });
-      expect(verdict).to.equal('unchanged');
-      expect(cells[0]?.findings[0]?.message).to.contain(notice);
-      expect(judged(failing(check, large), { history }).verdict).to.equal('regressed');
-      const current = new Map([[key, repeats('before', [9.9, 10.4], { unseenOverlapMs: 0 })]]);
-      expect(judged(failing(check, small), { history: current }).verdict).to.equal('regressed');
+    it(`regresses by a failure of ${check}, although they could not have seen it`, () => {
+      expect(judged(failing(check, small), { history }).verdict).to.equal('regressed');
     });
 });
