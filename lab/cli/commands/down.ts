@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { entryFile, knownVagrantLabs } from '../../providers/vagrant/all-labs.ts';
 import { down } from '../../run/run.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
@@ -10,7 +10,8 @@ import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program
 import { printResult, printNote } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { openProvider } from '../registry.ts';
-import { checkedName, existingLab } from '../labs/request.ts';
+import { checkedName, labNameOf } from '../labs/lab-name.ts';
+import { existingLab } from '../labs/request.ts';
 
 export const examples: Examples = [
   ['lab down', 'the only lab in this folder'],
@@ -109,11 +110,8 @@ async function purgeHere(home: string, vagrantLabs: readonly string[]): Promise<
 /** Stops one lab. A half-built lab, which has no lab.json yet, is found only if the user names it. */
 async function takeOneDown(context: CliContext, options: GlobalOptions, purge: boolean): Promise<Outcome> {
   const home = labsHome(context.cwd);
-  // A lab can also be specified by the path of its twin or of the user's own stack file.
-  const isStackPath = (await listLabs(home)).some(
-    ({ description }) => description.ownStack?.file === resolve(context.cwd, options.name ?? ''),
-  );
-  const named = options.name === undefined || isStackPath ? undefined : checkedName(options.name);
+  const named =
+    options.name === undefined ? undefined : checkedName(await labNameOf(options.name, context.cwd));
   const hasFiles =
     named !== undefined &&
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));

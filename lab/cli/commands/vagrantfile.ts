@@ -11,7 +11,8 @@ import { configFile, readConfig } from '../labs/config.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { oneStack, withStackArgument, choiceOf } from '../options.ts';
 import { printResult } from '../output.ts';
-import { checkedName, planRequest, type PlanRequest } from '../labs/request.ts';
+import { checkedName } from '../labs/lab-name.ts';
+import { planRequest, type PlanRequest } from '../labs/request.ts';
 import { standaloneFolder, type StandaloneCluster } from '../../providers/vagrantfile/standalone.ts';
 import { writeOut, type OutFile } from '../write-out.ts';
 

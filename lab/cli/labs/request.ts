@@ -1,7 +1,8 @@
-import { basename, join, resolve as resolvePath } from 'node:path';
+import { basename, join } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
 import { vagrantCandidates } from './candidates.ts';
+import { checkedName, wantedLabName } from './lab-name.ts';
 import { RemovedLabError, labWithSavedLogs } from './saved-logs.ts';
 import {
   describedUnfinishedLabs,
@@ -154,15 +155,10 @@ async function chooseProvider(
 
 type DescribedLab = Pick<KnownLab, 'description' | 'directory'>;
 
-/** Returns the wanted lab, which may be named by the path of its stack; or else the only one. */
-function chooseLab<L extends DescribedLab>(
-  labs: readonly L[],
-  wanted: string | undefined,
-  cwd: string,
-): L | undefined {
-  if (wanted === undefined) return labs.length === 1 ? labs[0] : undefined;
-  const file = resolvePath(cwd, wanted);
-  return labs.find(({ description: { name, ownStack } }) => name === wanted || ownStack?.file === file);
+/** Returns the lab with this name; without a name, the only one. */
+function chooseLab<L extends DescribedLab>(labs: readonly L[], name: string | undefined): L | undefined {
+  if (name === undefined) return labs.length === 1 ? labs[0] : undefined;
+  return labs.find(({ description }) => description.name === name);
 }
 
 /**
@@ -171,10 +167,10 @@ function chooseLab<L extends DescribedLab>(
  */
 export async function labToInspect(context: CliContext, options: GlobalOptions): Promise<DescribedLab> {
   const home = labsHome(context.cwd);
-  const wanted = options.name ?? (await readConfig(context.cwd)).stack;
+  const wanted = await wantedLabName(context, options);
   const labs = await listLabs(home);
-  const finished = chooseLab(labs, wanted, context.cwd);
-  const unfinished = chooseLab(await describedUnfinishedLabs(home), wanted, context.cwd);
+  const finished = chooseLab(labs, wanted);
+  const unfinished = chooseLab(await describedUnfinishedLabs(home), wanted);
   const isAnotherMeant =
     wanted === undefined ? labs.some(({ state }) => state === 'running') : finished !== undefined;
   return unfinished === undefined || isAnotherMeant ? await existingLab(context, options) : unfinished;
@@ -185,8 +181,8 @@ export async function existingLab(context: CliContext, options: GlobalOptions): 
   const home = labsHome(context.cwd);
   const labs = await listLabs(home);
   const names = labs.map((lab) => lab.description.name);
-  const wanted = options.name ?? (await readConfig(context.cwd)).stack;
-  const found = chooseLab(labs, wanted, context.cwd);
+  const wanted = await wantedLabName(context, options);
+  const found = chooseLab(labs, wanted);
   if (found !== undefined) return found;
   const unfinished = await unfinishedLabs(home, names.length === 0 ? options.name : (wanted ?? ''));
   if (unfinished.length > 0) throw new UsageError(unfinished.map(unfinishedNote).join('\n'));
@@ -278,15 +274,6 @@ function checkedEdition(stack: Stack, text: string): Edition {
       `choose from: ${stack.editions.join(', ')}`,
     );
   return edition;
-}
-
-/** Validates the name of a lab, which is also used as a folder name. */
-export function checkedName(name: string): string {
-  if (/^[a-z0-9][a-z0-9-]{0,30}$/.test(name)) return name;
-  throw new UsageError(
-    `${inQuotes(name)} is not a valid name for a lab`,
-    'use up to 31 lower-case letters, digits and hyphens; start with a letter or digit',
-  );
 }
 
 function noStack(): UsageError {

@@ -1,7 +1,9 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
+import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
+import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 /** What is left of a lab that did not come up. */
@@ -34,5 +36,56 @@ describe('lab down, of a lab that did not come up', () => {
       expect(existsSync(logs)).to.equal(true);
       expect((await runLab(folder, ['down', '--all', '--purge'])).code).to.equal(0);
       expect([existsSync(logs), existsSync(foreign)]).to.deep.equal([false, true]);
+    }));
+});
+
+describe('lab down --purge, of labs that were built from folders', () => {
+  /** Makes stopped labs, given as their name and the folder of their stack. */
+  async function makeLabs(folder: string, labs: Record<string, string>): Promise<void> {
+    for (const [name, stack] of Object.entries(labs)) {
+      const description = {
+        schema: 1,
+        name,
+        stack,
+        ownStack: { file: join(folder, stack), plan: 'a' },
+        edition: 'current',
+        provider: 'qemu',
+        settings: resolveSettings(heartbeatSarge, 'current', {}),
+        createdAt: '2024-05-01T12:00:00.000Z',
+        snapshot: null,
+      };
+      await mkdir(join(folder, '.lab', name), { recursive: true });
+      await writeFile(join(folder, '.lab', name, 'lab.json'), JSON.stringify(description));
+    }
+  }
+  const labsIn = (folder: string): string[] =>
+    readdirSync(join(folder, '.lab')).filter((name) => existsSync(join(folder, '.lab', name, 'lab.json')));
+
+  it('takes a name for a name, also after that lab is gone', () =>
+    inFolder(async (folder) => {
+      await makeLabs(folder, { another: 'web', web: 'other-files' });
+      expect((await runLab(folder, ['down', 'web', '--purge'])).code).to.equal(0);
+      expect(labsIn(folder)).to.deep.equal(['another']);
+      expect((await runLab(folder, ['down', 'web', '--purge'])).code).to.equal(64);
+      expect(labsIn(folder)).to.deep.equal(['another']);
+      expect((await runLab(folder, ['down', './web', '--purge'])).code).to.equal(0);
+      expect(labsIn(folder)).to.deep.equal([]);
+    }));
+
+  it('refuses a path from which several labs were built', () =>
+    inFolder(async (folder) => {
+      await makeLabs(folder, { another: 'web', web: 'web' });
+      const { code, stderr } = await runLab(folder, ['down', './web', '--purge']);
+      expect(stderr).to.contain("several labs were built from './web': another, web");
+      expect([code, labsIn(folder)]).to.deep.equal([64, ['another', 'web']]);
+    }));
+
+  it('takes the stack in lab.yaml for the lab that lab up would start', () =>
+    inFolder(async (folder) => {
+      await makeLabs(folder, { another: 'web', web: 'web' });
+      await mkdir(join(folder, 'web'));
+      await writeFile(join(folder, 'lab.yaml'), 'stack: ./web\n');
+      expect((await runLab(folder, ['down', '--purge'])).code).to.equal(0);
+      expect(labsIn(folder)).to.deep.equal(['another']);
     }));
 });
