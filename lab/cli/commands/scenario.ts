@@ -5,6 +5,7 @@ import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program
 import {
   editionOption,
   keepFailedOption,
+  maxStallOf,
   oneStack,
   outOption,
   repeatOf,
@@ -56,11 +57,14 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(reportsOption)
     .action(async (names, _options, command) => {
       const options = command.optsWithGlobals();
+      const repeat = repeatOf(options.repeat);
       if (options.check === true) {
-        await checkOwn(context, options, names, options.stack);
+        // These throw if a value is invalid.
+        seedOf(options.seed, repeat);
+        maxStallOf(options.maxStall);
+        await checkOwn(context, options, names);
         return;
       }
-      const repeat = repeatOf(options.repeat);
       const conflictingOption = (['edition', 'set', 'seed', 'client', 'load'] as const).find(
         (name) => command.getOptionValueSource(name) === 'cli',
       );

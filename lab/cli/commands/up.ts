@@ -34,7 +34,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const options = command.optsWithGlobals();
       const stack = oneStack(stackName, options.stack) ?? context.env['LAB_STACK'];
       if (options.check === true) {
-        await checkOwn(context, options, [], stack);
+        await checkOwn(context, { ...options, stack }, []);
         return;
       }
       const { spec, provider } = await labRequest(context, options, { ...options, stack });

@@ -1,53 +1,59 @@
 import { resolve } from 'node:path';
-import { resolveSettings } from '../../stack/settings.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
+import { planRequest, type ClusterOptions } from '../labs/request.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { scenarioNamed } from '../registry.ts';
 import { isPath, ownExports, invalidFile } from './own-file.ts';
 import { loadScenario, ensureSuited } from './own-scenario.ts';
-import { loadStack, stackFrom } from './own-stack.ts';
 import { printResult } from '../output.ts';
 
 /**
- * Checks scenarios and stacks without starting anything, and prints the result.
+ * Checks scenarios, stacks and settings without starting anything, and prints the result.
+ * @param options if they name a stack, the scenarios must apply to it with these settings
  * @param namesOrPaths names of scenarios, or paths of scenario or stack files
- * @param stack name or path of a stack; if given, the scenarios must apply to it
  * @throws UsageError that describes the problem
  */
 export async function checkOwn(
   context: CliContext,
-  options: GlobalOptions,
+  options: GlobalOptions & ClusterOptions,
   namesOrPaths: readonly string[],
-  stack: string | undefined,
 ): Promise<void> {
+  const { stack } = options;
   if (namesOrPaths.length === 0 && stack === undefined)
     throw new UsageError('nothing to check', "e.g. 'lab scenario ./my-scenario.ts --check'");
   const valid: Record<'given' | 'kind' | 'name' | 'title', string>[] = [];
   const accept = (given: string, kind: string, { name, title }: { name: string; title: string }): void => {
     valid.push({ given, kind, name, title });
   };
-  const cluster = stack === undefined ? undefined : (await stackFrom(stack, context)).stack;
-  if (cluster !== undefined) accept(stack ?? '', 'stack', cluster);
+  let cluster = stack === undefined ? undefined : await planRequest(context, options);
+  if (cluster !== undefined) accept(stack ?? '', 'stack', cluster.stack);
+  const scenarios: Scenario[] = [];
   for (const given of namesOrPaths) {
     const file = resolve(context.cwd, given);
     const exported = isPath(given) ? await ownExports(file) : {};
     if ('stack' in exported && !('scenario' in exported)) {
-      accept(given, 'stack', await loadStack(file, exported));
+      const request = await planRequest(context, { ...options, stack: given });
+      cluster ??= request;
+      accept(given, 'stack', request.stack);
       continue;
     }
     const scenario = isPath(given) ? await loadScenario(file, exported) : scenarioNamed(given);
     const problems = unknownStageMembers(scenario);
     if (problems.length > 0) throw invalidFile(file, 'not a valid scenario', problems);
-    if (cluster !== undefined) {
-      const [edition = 'current'] = cluster.editions;
-      ensureSuited(scenario, { stack: cluster, edition, settings: resolveSettings(cluster, edition, {}) });
-    }
+    scenarios.push(scenario);
     accept(given, 'scenario', scenario);
   }
+  // Settings can only be checked against a stack, so this asks for one if lab.yaml names none.
+  if (cluster === undefined && hasSettings(options)) cluster = await planRequest(context, options);
+  if (cluster !== undefined) for (const scenario of scenarios) ensureSuited(scenario, cluster);
   const lines = valid.map(({ given, kind, name, title }) => `${given}: ${kind} ${name} is valid (${title})`);
   printResult(context, options, valid, lines.join('\n'));
+}
+
+function hasSettings({ set = [], edition, client, load }: ClusterOptions): boolean {
+  return set.length > 0 || [edition, client, load].some((value) => value !== undefined);
 }
 
 /** The names of all members of a `Stage`, the object through which a scenario acts on the cluster. */

@@ -37,6 +37,30 @@ export const scenario = { ...good, name: 'mine', async run({ basline, active }) 
       expect(code).to.equal(64);
     }));
 
+  for (const [words, message] of [
+    ['scenario hard-halt --stack heartbeat-sarge --set nonsense=on', /setting 'nonsense'/],
+    ['scenario hard-halt --stack heartbeat-sarge --set deadtime=soon', /deadtime/],
+    ['scenario hard-halt --stack heartbeat-sarge --edition future', /unknown edition 'future'/],
+    ['scenario hard-halt --stack heartbeat-sarge --load heavy', /load/],
+    ['scenario hard-halt --stack heartbeat-sarge --max-stall long', /--max-stall/],
+    ['scenario hard-halt --stack heartbeat-sarge --seed any', /--seed/],
+    ['scenario hard-halt --set nonsense=on', /no stack given/],
+    ['up heartbeat-sarge --set nonsense=on', /setting 'nonsense'/],
+  ] as const)
+    it(`refuses what a run would refuse: ${words}`, () =>
+      inFolder(async (folder) => {
+        const { code, stderr } = await runLab(folder, [...words.split(' '), '--check']);
+        expect(stderr).to.match(message);
+        expect(code).to.equal(64);
+      }));
+
+  it('accepts a scenario that applies only with the given settings', () =>
+    inFolder(async (folder) => {
+      const words = ['scenario', 'fence-device-fails', '--stack', 'pacemaker-centos7', '--check'];
+      expect((await runLab(folder, words)).code).to.equal(64);
+      expect((await runLab(folder, [...words, '--set', 'fencing=host'])).code).to.equal(0);
+    }));
+
   it('refuses a scenario that does not apply to the stack', () =>
     inFolder(async (folder) => {
       const { code, stderr } = await runLab(folder, [
