@@ -128,6 +128,8 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
   const servers = { active, standby: stage.peerOf(active) };
   let activeFaults: { fault: Fault; node: string }[] = [];
   const moved = new Set<string>();
+  /** The servers that the newest `move` step has moved the service away from. */
+  let lastMoved: readonly string[] = [];
 
   /**
    * Heals the faults on these nodes. Servers are booted together, so that none of them starts alone unless a
@@ -178,17 +180,18 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
   };
   /**
    * Removes the ban that a `move` step left on a server, unless that server has a fault.
+   * @param kept servers whose ban stays
    * @returns true if any was removed
    */
-  const removeBans = async (): Promise<boolean> => {
+  const removeBans = async (kept: readonly string[] = []): Promise<boolean> => {
     const { forget: removeBan } = targets.moves;
-    const nodes = runningServers(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
-      moved.has(node),
+    const nodes = runningServers(stage.state(), ({ faults }) => faults.length === 0).filter(
+      (node) => moved.has(node) && !kept.includes(node),
     );
     if (removeBan === undefined) return false;
     for (const node of nodes) {
       await stage.until({ what: `${node} to join`, state: (state) => state.servers[node]?.joining === null });
-      await runWithRetries(stage, removeBan(node));
+      await runWithRetries(stage, removeBan(node)).catch(rethrowAsClusterFailure);
       moved.delete(node);
     }
     return nodes.length > 0;
@@ -209,7 +212,11 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
       const nodes = targetsOf(step, servers);
       const runOn = (node: string): Promise<void> =>
         runStep(step, node).catch((error: unknown) => rethrowUnlessServerDown(stage, node, error));
-      await (step.do === 'heal' ? heal(nodes) : Promise.all(nodes.map(runOn)));
+      if (step.do === 'move') lastMoved = nodes;
+      if (step.do === 'heal') await heal(nodes);
+      // A move replaces the earlier ones. Otherwise a move back would leave both servers banned.
+      if (step.do === 'move' || step.do === 'heal') await removeBans(lastMoved);
+      if (step.do !== 'heal') await Promise.all(nodes.map(runOn));
     }
     // Wait until the cluster is at rest before the repair. Healing at once would hide a cluster that cannot
     // recover without help.

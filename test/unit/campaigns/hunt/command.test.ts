@@ -177,6 +177,42 @@ describe('a scenario in YAML', () => {
     ]);
   });
 
+  describe('with several moves', () => {
+    const forget = (node: string) => ({ node, title: '', command: 'forget' });
+    const parts = {
+      faultTargets: () => ({ ...fakeTargets, moves: { ...fakeTargets.moves, forget } }),
+      state: () => initialState(['nfs01', 'nfs02']),
+    };
+    const ordersOf = async (...targets: string[]) => {
+      const { stage, calls } = fakeStage(parts);
+      await scenarioOf({ name: 'a', steps: targets.map((on) => ({ do: 'move', on })) }).run(stage);
+      return calls.filter((each) => each.startsWith('order')).map((each) => each.replace('order ', ''));
+    };
+
+    it('lifts the first ban before it moves the service back', async () => {
+      expect(await ordersOf('active', 'standby')).to.deep.equal([
+        'nfs02 standby',
+        'nfs02 forget',
+        'nfs01 standby',
+        'nfs01 forget',
+      ]);
+    });
+
+    it('keeps the bans that one step has asked for', async () => {
+      expect((await ordersOf('both')).slice(0, 2)).to.deep.equal(['nfs02 standby', 'nfs01 standby']);
+    });
+
+    it('counts a ban that cannot be lifted as a failure of the cluster', async () => {
+      const { stage } = fakeStage({
+        ...parts,
+        runCommand: ({ node, command }) =>
+          command === 'forget' ? Promise.reject(new CommandError(node, command, 102, '')) : Promise.resolve(),
+      });
+      const scenario = scenarioOf({ name: 'a', steps: [{ do: 'move', on: 'active' }] });
+      expect(await scenario.run(stage).catch((error: unknown) => error)).to.be.instanceOf(NotRecoveredError);
+    });
+  });
+
   it('takes a move back before it concludes that nothing takes over', async () => {
     const forget = (node: string) => ({ node, title: '', command: 'forget' });
     const { stage, calls } = fakeStage({
