@@ -2,10 +2,12 @@ import { judge, overall, type Check } from '../check.ts';
 import { loadWorks } from '../checks/load-works.ts';
 import { ownClientWorks } from '../checks/own-client-works.ts';
 import { locksKept } from '../checks/locks-kept.ts';
+import { neverTwoActive } from '../checks/never-two-active.ts';
 import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import { serviceReturns } from '../checks/service-returns.ts';
+import { serviceStays } from '../checks/service-stays.ts';
 import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 import { withPhases } from '../explain/phases.ts';
@@ -42,14 +44,46 @@ export function judgeRun(
   // If a wait ran out, the remaining steps were skipped. Such a run must not pass, even if the cluster
   // recovered later.
   const timeout = record.events.find(({ kind }) => kind === 'not-recovered')?.text;
-  if (timeout !== undefined && overall(runResults, null) === 'pass')
-    runResults.push({
-      name: 'ran-to-end',
-      verdict: 'unknown',
-      message: `the scenario ended early: ${timeout}`,
-    });
+  if (timeout !== undefined && overall(runResults, null) === 'pass') runResults.push(endedEarly(timeout));
   const results = [...runResults, ...judgeServices(record, runResults)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
+}
+
+/** A failure of one of these checks is harm that has happened, however the scenario ends afterwards. */
+const harmChecks = [...commonChecks, neverTwoActive, noKernelCrash, serviceStays];
+
+/**
+ * Judges a run whose scenario was ended by a command that failed, e.g. a repair. It fails if harm is proven, or
+ * a stall was too long before that command. Otherwise it is broken, because anything else that went wrong
+ * may be due to the command.
+ * @param error what the command reported
+ */
+export function judgeAfterFailedCommand(
+  facts: RunRecord,
+  checks: Scenario['checks'],
+  extraResults: readonly CheckResult[],
+  error: string,
+): RunRecord {
+  const record = judgeRun(facts, checks, [...extraResults, endedEarly(error)]);
+  const failed = record.checks.filter(({ verdict }) => verdict === 'fail');
+  const hasHarm = failed.some((each) => isNamedIn(harmChecks, each));
+  const hasLongStall = failed.some((each) => isNamedIn(stallChecks, each)) && stalledTooLongEarlier(record);
+  if (record.broken === null && (hasHarm || hasLongStall)) return record;
+  return judgeRun({ ...facts, broken: facts.broken ?? error }, checks, extraResults);
+}
+
+/** Returns true if a stall had exceeded its limit when the scenario ended early. */
+function stalledTooLongEarlier({ events, windows }: RunRecord): boolean {
+  const endedMs = events.find(({ kind }) => kind === 'not-recovered')?.atMs ?? 0;
+  return windows.some(({ stalls, budget }) =>
+    stalls.some(
+      (stall) => Math.min(stall.endMs, endedMs) - stall.startMs > 1000 * (stall.budget ?? budget).seconds,
+    ),
+  );
+}
+
+function endedEarly(why: string): CheckResult {
+  return { name: 'ran-to-end', verdict: 'unknown', message: `the scenario ended early: ${why}` };
 }
 
 function isNamedIn(list: readonly { name: string }[], { name }: { name: string }): boolean {

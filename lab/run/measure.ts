@@ -3,7 +3,14 @@ import type { Lab } from '../provider.ts';
 import type { RunRecord } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
 import { unlessBroken } from '../util/concurrent.ts';
-import { InterruptedError, LabError, NotRecoveredError, messageOf } from '../util/errors.ts';
+import {
+  CommandError,
+  InterruptedError,
+  LabError,
+  NotRecoveredError,
+  TimeoutError,
+  messageOf,
+} from '../util/errors.ts';
 import { hostWork, labClock } from '../util/time/lab-clock.ts';
 import type { Progress } from '../util/progress.ts';
 import { takeFinalReadings, waitForClients, type FinalReadings } from './after-scenario.ts';
@@ -14,7 +21,7 @@ import { collectLogs } from './final-state.ts';
 import { hostFacts } from './host-facts.ts';
 import type { HealthyInspection } from './inspection/inspect-lab.ts';
 import { startJournal, type Journal } from './journal.ts';
-import { droppedEventResults, judgeRun } from './judge-run.ts';
+import { droppedEventResults, judgeAfterFailedCommand, judgeRun } from './judge-run.ts';
 import { newSession } from './session.ts';
 import type { LabSpec } from './spec.ts';
 import { openStage, type OpenStage } from './stage.ts';
@@ -55,6 +62,13 @@ interface Judged {
   fatal?: { error: unknown } | undefined;
 }
 
+/** How a scenario ended. */
+interface Ending {
+  hasRecovered: boolean;
+  /** The error of a command that ended the scenario early, such as a repair. */
+  failedCommand?: string;
+}
+
 /** Why a run did not reach its end. */
 interface Abort extends Pick<Judged, 'fatal'> {
   reason: string;
@@ -88,19 +102,21 @@ export async function measure(
   const session = newSession({ spec, lab, journal, startWriter, startLockWatch, captureFolder });
   const readings: FinalReadings = { readBacks: null, final: null, versions: {} };
   let opened: OpenStage | undefined;
+  let failedCommand: string | undefined;
 
   const run = async (inner: AbortSignal): Promise<void> => {
     const running = await session.start(inner);
     const parts = { spec, lab, journal, ...running, progress, signal: inner };
     opened = openStage({ ...parts, noteCrashes, healthy });
     if (faultDelay !== null) opened.stage = delayFirstFault(opened.stage, faultDelay, journal, inner);
-    const hasRecovered = await runScenario(scenario, opened, journal, progress);
+    const ending = await runScenario(scenario, opened, journal, progress);
+    failedCommand = ending.failedCommand;
     await opened.inspector.stop();
-    await takeFinalReadings({ ...parts, session, opened, hasRecovered }, readings);
+    await takeFinalReadings({ ...parts, session, opened, hasRecovered: ending.hasRecovered }, readings);
   };
   const abort = await unlessBroken(lab.broken, signal, run).then(
     () => undefined,
-    (error: unknown) => abortBy(error, signal),
+    (error: unknown) => abortBy(error, signal, failedCommand),
   );
   if (abort !== undefined) {
     journal.note({ source: 'lab', kind: 'broken', text: abort.reason });
@@ -131,7 +147,7 @@ export async function measure(
   };
   const facts = recordOfFacts(material);
   const judge = (): Judged => {
-    const { record, fatal } = judgedRecordOf(facts, material);
+    const { record, fatal } = judgedRecordOf(facts, material, failedCommand);
     return { record, fatal: abort?.fatal ?? fatal };
   };
   return {
@@ -142,17 +158,21 @@ export async function measure(
   };
 }
 
-function abortBy(error: unknown, signal: AbortSignal): Abort {
+/** @param failedCommand an earlier error, which the later one may only follow from */
+function abortBy(error: unknown, signal: AbortSignal, failedCommand: string | undefined): Abort {
   if (signal.aborted || error instanceof InterruptedError)
     return { reason: 'it was interrupted', fatal: { error: new InterruptedError() } };
-  if (error instanceof LabError) return { reason: error.message };
+  if (error instanceof LabError) return { reason: failedCommand ?? error.message };
   return { reason: `an error in lab or in the scenario ended it: ${messageOf(error)}`, fatal: { error } };
 }
 
-function judgedRecordOf(facts: RunRecord, material: RunMaterial): Judged {
+function judgedRecordOf(facts: RunRecord, material: RunMaterial, failedCommand: string | undefined): Judged {
   const extraResults = droppedEventResults(material.journal);
   try {
-    return { record: judgeRun(withExpectations(facts, material), material.scenario.checks, extraResults) };
+    const record = withExpectations(facts, material);
+    const { checks } = material.scenario;
+    if (failedCommand === undefined) return { record: judgeRun(record, checks, extraResults) };
+    return { record: judgeAfterFailedCommand(record, checks, extraResults, failedCommand) };
   } catch (error) {
     const broken = material.broken ?? `its analysis failed: ${messageOf(error)}`;
     return { record: { ...facts, broken }, fatal: { error } };
@@ -160,27 +180,31 @@ function judgedRecordOf(facts: RunRecord, material: RunMaterial): Judged {
 }
 
 /**
- * Runs the scenario. If the cluster does not recover, heals all faults and waits once more for the clients;
- * the checks then judge the state of the cluster.
- * @returns false if the cluster did not recover
+ * Runs the scenario. If the cluster does not recover, or a command fails, heals all faults and waits once more
+ * for the clients; the checks then judge the state of the cluster.
  */
 async function runScenario(
   scenario: Scenario,
   { stage, inspector, healAll, noteEndedFaults }: OpenStage,
   journal: Journal,
   progress: Progress,
-): Promise<boolean> {
+): Promise<Ending> {
+  const ending: Ending = { hasRecovered: false };
   try {
     await scenario.run(stage);
     await noteEndedFaults();
-    return true;
+    return { hasRecovered: true };
   } catch (error) {
-    if (!(error instanceof NotRecoveredError)) throw error;
+    const isFailedCommand = error instanceof CommandError || error instanceof TimeoutError;
+    if (!isFailedCommand && !(error instanceof NotRecoveredError)) throw error;
+    if (isFailedCommand) ending.failedCommand = error.message;
     journal.note({ source: 'lab', kind: 'not-recovered', text: error.message });
-    progress.note(`the cluster did not recover: ${error.message}`);
+    progress.note(
+      `${isFailedCommand ? 'the scenario ended early' : 'the cluster did not recover'}: ${error.message}`,
+    );
   }
   await inspector.beforeRepair();
   await healAll({ waitUntilHealed: true });
   await waitForClients(stage, progress);
-  return false;
+  return ending;
 }

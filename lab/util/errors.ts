@@ -91,7 +91,7 @@ export class StartError extends InfrastructureError {
 /**
  * The cluster did not recover in time: its clients stay blocked, or the service does not come back. When a
  * scenario throws this, the scenario ends, but the checks still judge the run. Any other
- * `InfrastructureError` marks the run as broken.
+ * `InfrastructureError` marks the run as broken, except that a failed command does not hide proven harm.
  */
 export class NotRecoveredError extends InfrastructureError {}
 

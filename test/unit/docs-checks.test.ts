@@ -7,7 +7,8 @@ import { scenarios } from '../../lab/cli/registry.ts';
 import { expectGeneratedPage } from './generated-page.ts';
 
 const introduction = `A check asks one question about a run. The run fails if any check fails; otherwise it is \`unknown\` if any check is.
-If \`lab\` itself broke, the run is always \`unknown\`. \`lab report\` applies the current checks to stored runs of built-in
+If \`lab\` itself broke, the run is always \`unknown\`. So is a run that a failed command has ended, such as a repair, unless it
+has shown harm, an unwanted takeover or too long a stall. \`lab report\` applies the current checks to stored runs of built-in
 scenarios. [Troubleshooting](troubleshooting.md) says what to do about each verdict.`;
 
 /** Returns which built-in scenarios list the check, in as few names as possible. */

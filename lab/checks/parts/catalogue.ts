@@ -187,7 +187,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   },
   'ran-to-end': {
     question: 'Did the scenario run to its end?',
-    unknownIf: 'all other checks pass, but a wait ran out and ended the scenario early',
+    unknownIf: 'a command failed and ended the scenario early, or a wait ran out and all other checks pass',
     judges: everyRunIfProblem,
   },
   'events-kept': {

@@ -125,8 +125,9 @@ export function judgedAgain(record: RunRecord): RunRecord {
     record.measurement === undefined
       ? scenarios.find(({ name }) => name === record.scenario)?.checks
       : measurementChecks(record);
-  // `events-kept` says that the run exceeded the event limit. It cannot be recomputed from the record, so
-  // copy it.
-  const storedResults = checks && record.checks.filter(({ name }) => name === 'events-kept');
+  // These say that the run exceeded the event limit, or ended early. They cannot be recomputed from the
+  // record, so copy them.
+  const copied = ['events-kept', 'ran-to-end'];
+  const storedResults = checks && record.checks.filter(({ name }) => copied.includes(name));
   return judgeRun(record, checks, storedResults);
 }

@@ -13,7 +13,7 @@ export type EventKind =
   | 'window-closed'
   | 'both-active'
   | 'broken' // the run was aborted, because lab or the test setup failed, or because it was interrupted
-  | 'not-recovered' // a wait for the cluster timed out, so the scenario ended early
+  | 'not-recovered' // a wait for the cluster timed out or a command failed, so the scenario ended early
   | 'repeats' // the cluster does the same again and again
   | 'never-at-rest' // the cluster kept changing after the scenario
   | 'moved-unmeasured' // the service moved after the writers had stopped

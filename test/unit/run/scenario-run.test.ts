@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { seededRandom } from '../../../lab/util/seeded-random.ts';
-import { HostError, InterruptedError, InfrastructureError } from '../../../lab/util/errors.ts';
+import { CommandError, HostError, InterruptedError, InfrastructureError } from '../../../lab/util/errors.ts';
 import type { Check } from '../../../lab/check.ts';
 import type { Fault } from '../../../lab/fault.ts';
 import { isDirty, labDirectory, readLabJson, withLock } from '../../../lab/run/lab-folder.ts';
@@ -420,6 +420,37 @@ describe('a run of a scenario', () => {
     expect(told).to.deep.equal(['heal nfs01']);
     const kinds = record.events.map(({ kind }) => kind);
     expect(kinds.indexOf('fault-healed')).to.be.above(kinds.indexOf('not-recovered'));
+  });
+
+  describe('whose repair fails', () => {
+    const failingRepair = scenario(async ({ window, inject }) => {
+      await window({ name: 'failover', title: 'it', from: 'nfs01', cause: 'node-lost' }, () =>
+        inject(fault, 'nfs01'),
+      );
+      throw new CommandError('nfs01', 'repair', 102, '');
+    });
+    const error = 'nfs01: "repair" ended with status 102';
+
+    it('fails if harm is proven, and names the repair', async () => {
+      const lost = { ...noNfsLock, outcome: 'lost' } as const;
+      const startLockWatch = () =>
+        Promise.resolve({ conclude: () => Promise.resolve(), stop: () => Promise.resolve(lost) });
+      const { record } = await rig().run(failingRepair, { startLockWatch });
+      expect(record).to.include({ verdict: 'fail', broken: null });
+      expect(record.checks.find(({ name }) => name === 'ran-to-end')?.message).to.equal(
+        `the scenario ended early: ${error}`,
+      );
+      expect(told).to.deep.equal(['heal nfs01']);
+    });
+
+    it('is unknown if only a check fails that the repair may have spoilt', async () => {
+      const spoilt: Check = {
+        name: 'redundancy-restored',
+        judge: () => ({ verdict: 'fail', message: 'no' }),
+      };
+      const { record } = await rig().run({ ...failingRepair, checks: [spoilt] });
+      expect(record).to.include({ verdict: 'unknown', broken: error });
+    });
   });
 
   it('keeps the logs of the nodes that still answer when it broke', async () => {
