@@ -1,5 +1,5 @@
 import { realpath } from 'node:fs/promises';
-import { basename, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { exitCode, messageOf } from '../../util/errors.ts';
 import { replaceOwnFile } from '../../util/files/files.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
@@ -39,16 +39,35 @@ export async function reportRun(
   directory: string,
   scripts?: Script[],
 ): Promise<void> {
-  const page = await writePage(record, directory).catch((error: unknown) => {
-    printNote(context, `note: the report of ${record.id} could not be written: ${messageOf(error)}`);
-    return undefined;
-  });
+  const page = await tryWritePage(context, record, directory);
   if (options.json === true) return;
   if (page === undefined) {
     const file = displayPath(context, join(directory, 'record.json'));
     print(context, `${record.scenario} on ${record.stack}: ${record.verdict}; record: ${file}`);
     return;
   }
+  printRun(context, options, record, scripts);
+  await printPaths(context, options, page);
+}
+
+/** Writes the HTML report of a run, and returns its path. If that fails, prints a note instead. */
+export function tryWritePage(
+  context: CliContext,
+  record: RunRecord,
+  directory: string,
+): Promise<string | undefined> {
+  return writePage(record, directory).catch((error: unknown) => {
+    printNote(context, `note: the report of ${record.id} could not be written: ${messageOf(error)}`);
+    return undefined;
+  });
+}
+
+export function printRun(
+  context: CliContext,
+  options: GlobalOptions,
+  record: RunRecord,
+  scripts?: Script[],
+): void {
   const layout = layoutOf(context, options);
   printColoured(context, renderTerminal(record, layout, scripts));
   if (options.verbose === true && record.windows.length > 0) {
@@ -56,6 +75,15 @@ export async function reportRun(
     const explanation = renderExplanation(explain(record), { ...layout, evidence: true, withHead: false });
     printColoured(context, explanation);
   }
+}
+
+/** Prints where the HTML report of a run is, and the command that explains the run. */
+export async function printPaths(
+  context: CliContext,
+  options: { out: string; isSingleRun: boolean },
+  page: string,
+): Promise<void> {
+  const directory = dirname(page);
   const results = resolve(context.cwd, options.out);
   const isLatest = options.isSingleRun && (await pointsTo(join(results, latestLink), directory));
   const folder = displayPath(context, isLatest ? join(results, latestLink) : directory);
