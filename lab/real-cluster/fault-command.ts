@@ -1,101 +1,81 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import type { Writable } from 'node:stream';
+import { closeSync, openSync } from 'node:fs';
+import { join } from 'node:path';
 import type { FaultCommand } from '../results/measurement.ts';
 import { round, type Journal } from '../run/journal.ts';
-import { lineSplitter } from '../util/programs/line-splitter.ts';
-import { killChildren } from '../util/programs/run-program.ts';
-import { shellQuote } from '../util/programs/shell-quote.ts';
-import { printableLines } from '../util/text/printable.ts';
-import { withoutSecrets } from '../util/text/secrets.ts';
+import { unlessThrows } from '../util/errors.ts';
+import type { Progress } from '../util/progress.ts';
 import type { Access } from './access/channel.ts';
+import { endInWords } from './command/output-cautions.ts';
+import { shownCommand } from './command/shown-command.ts';
 
 export interface RunningFaultCommand {
-  /** When it ended by itself, on the clock of the run. */
+  /** When it ended, on the clock of the run. */
   readonly endedMs: number | undefined;
-  /** Ends the command if it still runs, and returns what it did. */
-  stop(): FaultCommand;
+  /** Returns what is known of the command by now. */
+  state(): FaultCommand;
 }
 
-const keptLines = 20;
-const maxLineLength = 500;
-
 /**
- * Runs "$@" in a process group, and ends that group if descriptor 3 closes without a line. That also happens
- * if lab is killed.
+ * Starts the operator's command on this computer. It may have a repair still to do, so nothing that happens
+ * to lab may reach it: it has a session of its own, no terminal, and no pipe to lab.
  */
-const guard = '{ read -r _ <&3 || kill 0; } >/dev/null 2>&1 & exec "$@" 3<&-';
-
-/**
- * Returns the command as reports show it. A single word is a command line for the shell; several words are a
- * program and its arguments. Quotes would keep a secret from being recognised, so such a command gets none.
- */
-export function commandText(words: readonly string[]): string {
-  const plain = words.join(' ');
-  const masked = withoutSecrets(plain);
-  return masked !== plain || words.length === 1 ? masked : words.map(shellQuote).join(' ');
-}
-
-/** Starts the operator's command on this computer. It has no terminal, because Enter ends the measurement. */
 export function startFaultCommand(
-  words: readonly string[],
-  { cwd, env }: Access,
+  { command: words, access }: { command: readonly string[]; access: Access },
+  privateFolder: string,
   journal: Journal,
-  onLine: (line: string) => void,
+  progress: Progress,
 ): RunningFaultCommand {
-  const text = commandText(words);
+  const text = shownCommand(words);
+  const outputFile = join(privateFolder, 'command.log');
+  const output = openSync(outputFile, 'wx', 0o600);
   const startedMs = round(journal.nowMs());
   journal.note({ source: 'lab', kind: 'order', text, title: 'lab runs your command', command: text });
-  const child = spawnCommand(words, { cwd, env });
-  const leash = child.stdio[3] as Writable | undefined;
-  leash?.on('error', () => undefined);
-  const output: string[] = [];
+  let child: ChildProcess;
+  try {
+    child = spawnCommand(words, access, output);
+  } finally {
+    closeSync(output);
+  }
+  child.unref();
+  const { pid } = child;
+  // This is said now, because lab may be killed before it can print a report.
+  if (pid !== undefined)
+    progress.note(
+      `Your command is process ${pid}, and goes on if lab ends. Its output goes to ${outputFile}`,
+    );
   let end: Pick<FaultCommand, 'endedMs' | 'status'> = { endedMs: null, status: null };
-  const takeLine = (line: string): void => {
-    const shown = withoutSecrets(printableLines(line));
-    output.push(shown);
-    output.splice(0, output.length - keptLines);
-    onLine(shown);
-  };
-  for (const stream of [child.stdout, child.stderr])
-    stream?.on('data', lineSplitter(takeLine, maxLineLength));
   child.on('exit', (status) => {
     end = { endedMs: round(journal.nowMs()), status };
-    // What it has left running, such as a timed repair, is the operator's business.
-    leash?.write('\n');
+    if (status !== 0) progress.note(`Your command ${endInWords(status)}.`);
   });
-  child.on('error', (error) => {
-    takeLine(error.message);
+  child.on('error', (error: NodeJS.ErrnoException) => {
     end = { endedMs: round(journal.nowMs()), status: 127 };
+    progress.note(`Your command could not be started (${error.code ?? 'no reason given'}).`);
   });
   return {
     get endedMs() {
       return end.endedMs ?? undefined;
     },
-    stop: () => {
-      if (process.platform === 'win32' && end.endedMs === null) killChildren(String(child.pid));
-      for (const stream of [leash, child.stdout, child.stderr]) stream?.destroy();
-      return { text, startedMs, ...end, output: [...output] };
+    state: () => {
+      const isRunning = pid !== undefined && (end.endedMs === null || hasProcesses(pid));
+      return { text, startedMs, ...end, output: [], outputFile, ...(isRunning && { runningPid: pid }) };
     },
   };
 }
 
-function spawnCommand(words: readonly string[], { cwd, env }: Access): ChildProcess {
+/** Signal 0 only asks whether a process group exists. Windows has no such groups. */
+function hasProcesses(group: number): boolean {
+  return process.platform !== 'win32' && (unlessThrows(() => process.kill(-group, 0)) ?? false);
+}
+
+function spawnCommand(words: readonly string[], { cwd, env }: Access, output: number): ChildProcess {
   const isCommandLine = words.length === 1;
+  // On Windows, a child that is not detached is killed when lab ends.
+  const options = { cwd, env, detached: true, stdio: ['ignore' as const, output, output] };
   if (process.platform === 'win32') {
     const [program = '', ...args] = words;
-    return spawn(program, args, {
-      cwd,
-      env,
-      shell: isCommandLine,
-      windowsHide: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    return spawn(program, args, { ...options, shell: isCommandLine, windowsHide: true });
   }
-  const command = isCommandLine ? ['sh', '-c', ...words] : words;
-  return spawn('sh', ['-c', guard, 'sh', ...command], {
-    cwd,
-    env,
-    detached: true,
-    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-  });
+  return spawn('sh', isCommandLine ? ['-c', ...words] : ['-c', 'exec "$@"', 'sh', ...words], options);
 }

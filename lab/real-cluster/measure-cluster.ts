@@ -12,15 +12,17 @@ import {
   startWriterOn,
   watchConnections,
 } from './clients/workloads.ts';
+import { clientOutputIn, type ClientOutput } from './command/client-output.ts';
+import { outputCautions } from './command/output-cautions.ts';
 import { conclude, type Conclusion, type Running } from './conclude.ts';
-import { startFaultCommand } from './fault-command.ts';
+import { startFaultCommand, type RunningFaultCommand } from './fault-command.ts';
 import { mountCautions } from './record/cautions.ts';
 import type { Observations } from './record/observations.ts';
-import type { MeasureRequest, Operator } from './request.ts';
+import type { LocalFolders, MeasureRequest, Operator } from './request.ts';
 import { readServerFacts, type ServerFacts } from './servers/server-facts.ts';
 import { serverMachine } from './servers/server-machine.ts';
 import { serverWatch, type ServerWatch } from './servers/watch-servers.ts';
-import { watchUntilEnd, type WorkingClient } from './watch-clients.ts';
+import { watchUntilEnd, type Watch, type WorkingClient } from './watch-clients.ts';
 
 /** The machines of a measurement, once lab has shown that it can use them. */
 interface Prepared extends Pick<Running, 'readers'> {
@@ -34,7 +36,11 @@ interface Prepared extends Pick<Running, 'readers'> {
  * @throws HostError or InfrastructureError if the measurement cannot begin; InterruptedError if it is
  *   abandoned
  */
-export async function measureCluster(request: MeasureRequest, operator: Operator): Promise<Observations> {
+export async function measureCluster(
+  request: MeasureRequest,
+  operator: Operator,
+  folders: LocalFolders,
+): Promise<Observations> {
   const { progress } = operator;
   const visits: Visit[] = [];
   let servers: ServerWatch | undefined;
@@ -42,21 +48,34 @@ export async function measureCluster(request: MeasureRequest, operator: Operator
     const [, ...leftovers] = await Promise.all([servers?.stop(), ...visits.map((visit) => visit.leave())]);
     return leftovers.flat();
   };
-  let seen: Omit<Observations, 'leftovers'>;
+  let command: RunningFaultCommand | undefined;
+  let clientOutput: ClientOutput | undefined;
+  let seen: Omit<Observations, 'leftovers' | 'command' | 'clientOutputFile'>;
   try {
     const prepared = await progress.step('check the machines', () =>
       prepare(request, visits, operator.abandon),
     );
+    const measured = { clients: prepared.clients, servers: request.servers };
+    await folders.prepareResults(measured);
+    const commandFolder = request.command.length > 0 ? await folders.makePrivate(measured) : undefined;
+    if ('client.command' in request.settings)
+      clientOutput = clientOutputIn(commandFolder ?? (await folders.makePrivate(measured)));
     for (const caution of mountCautions(prepared.clients)) progress.note(caution);
     const journal = startJournal();
     servers = serverWatch(request.access, prepared.serverFacts, prepared.clients, journal);
-    const running = await start(request, prepared, { journal, servers }, operator);
-    seen = { request, ...running, ...(await measure(request, running, operator)) };
+    const running = await start(request, prepared, { journal, servers, clientOutput }, operator);
+    const { end } = operator.begin();
+    const beganMs = journal.nowMs();
+    if (commandFolder !== undefined) command = startFaultCommand(request, commandFolder, journal, progress);
+    seen = { request, ...running, beganMs, ...(await measure(request, running, operator, { command, end })) };
   } catch (error) {
     for (const leftover of await leave()) progress.note(leftover);
+    for (const caution of outputCautions(command?.state() ?? null, clientOutput?.file))
+      operator.warn(caution);
     throw error;
   }
-  return { ...seen, leftovers: await progress.step('clean up', leave) };
+  const leftovers = await progress.step('clean up', leave);
+  return { ...seen, leftovers, command: command?.state() ?? null, clientOutputFile: clientOutput?.file };
 }
 
 /**
@@ -87,7 +106,11 @@ const firstWrites = 20;
 async function start(
   { settings }: MeasureRequest,
   { clients, readers, serverFacts }: Prepared,
-  { journal, servers }: Pick<Running, 'journal' | 'servers'>,
+  {
+    journal,
+    servers,
+    clientOutput,
+  }: Pick<Running, 'journal' | 'servers'> & { clientOutput: ClientOutput | undefined },
   { progress, abandon: signal }: Operator,
 ): Promise<Running> {
   const { runStartMs } = journal;
@@ -106,7 +129,7 @@ async function start(
       working.push({ client, writer: await startWriterOn(client, settings, runStartMs) });
     }
     const applications = ownClientOn(clients, settings, runStartMs);
-    await applications.start(signal);
+    await applications.start(signal, clientOutput?.keep);
     const writers = working.map(({ writer }) => writer);
     const intervalMs = intervalMsOf(settings);
     // A writer that stays late is not waited for. The check of the measurement will say so.
@@ -122,17 +145,9 @@ async function measure(
   request: MeasureRequest,
   running: Running,
   operator: Operator,
-): Promise<Conclusion & Pick<Observations, 'beganMs' | 'endedBy' | 'command'>> {
+  { command, end }: Pick<Watch, 'command' | 'end'>,
+): Promise<Conclusion & Pick<Observations, 'endedBy'>> {
   const { journal, clients, servers } = running;
-  const { end } = operator.begin();
-  const beganMs = journal.nowMs();
-  const showOutput = (line: string): void => {
-    operator.progress.note(`> ${line}`);
-  };
-  const faultCommand =
-    request.command.length === 0
-      ? undefined
-      : startFaultCommand(request.command, request.access, journal, showOutput);
   const inspecting = new AbortController();
   servers.inspectOutages(
     clients.map(({ writer }) => writer),
@@ -143,14 +158,13 @@ async function measure(
     journal,
     clients,
     servers,
-    command: faultCommand,
+    command,
     operator,
     end,
   });
-  const command = faultCommand?.stop() ?? null;
   const skip = operator.conclude();
   skip.addEventListener('abort', () => {
     inspecting.abort();
   });
-  return { beganMs, endedBy, command, ...(await conclude(request, running, operator.progress, skip)) };
+  return { endedBy, ...(await conclude(request, running, operator.progress, skip)) };
 }

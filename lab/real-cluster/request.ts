@@ -1,5 +1,6 @@
 import type { Settings } from '../stack.ts';
 import type { Progress } from '../util/progress.ts';
+import type { Measured } from './measured-storage.ts';
 import type { ServerAccess } from './servers/server-machine.ts';
 import type { Server, Target } from './targets.ts';
 
@@ -20,6 +21,17 @@ export interface MeasureRequest {
   note: string | undefined;
 }
 
+/** The settings whose values are command lines. */
+export const commandSettings: readonly string[] = ['client.command', 'client.verify'];
+
+/** The folders on this computer. They depend on what is measured, because they must outlive its failure. */
+export interface LocalFolders {
+  /** @throws LabError if the results could not be saved after the fault */
+  prepareResults(measured: Measured): Promise<void>;
+  /** Creates a folder for output that may hold secrets, and returns its path. */
+  makePrivate(measured: Measured): Promise<string>;
+}
+
 /** What a client is doing right now. */
 export interface ClientStatus {
   name: string;
@@ -37,6 +49,8 @@ export interface Operator {
   abandon: AbortSignal;
   /** Called once all clients work. The result's `end` settles when the operator ends the measurement. */
   begin(): { end: Promise<'enter' | 'interrupt'> };
+  /** Prints what the operator must know even if progress is not shown. */
+  warn(text: string): void;
   show(clients: readonly ClientStatus[]): void;
   /**
    * Called when the measurement is over. The result fires if the operator does not want to wait for the rest.

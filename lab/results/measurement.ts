@@ -16,14 +16,19 @@ export type EndReason = z.infer<typeof EndReason>;
 
 /** The command with which the operator caused the fault. */
 export const FaultCommand = z.strictObject({
+  /** `…` stands for words that are not known to be harmless. */
   text: z.string(),
   startedMs: z.number(),
-  /** null if it was still running when the measurement ended. */
+  /** null if it was still running when lab ended. */
   endedMs: z.number().nullable(),
   /** null if it did not end, or if a signal ended it. */
   status: z.int().nullable(),
-  /** Its last lines. */
+  /** Its last lines, in records before version 15; otherwise empty. */
   output: z.array(z.string()),
+  /** The private file that has its output, on the computer that ran lab. */
+  outputFile: z.string().optional(),
+  /** Its process id, if it or a process of its group was still running when lab ended. */
+  runningPid: z.int().optional(),
 });
 export type FaultCommand = z.infer<typeof FaultCommand>;
 

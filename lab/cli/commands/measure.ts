@@ -1,16 +1,14 @@
 import { resolve } from 'node:path';
-import { measurementChecks } from '../../checks/parts/measurement-checks.ts';
 import { measureCluster } from '../../real-cluster/measure-cluster.ts';
-import { recordOfMeasurement } from '../../real-cluster/record/measurement-record.ts';
-import { openStore } from '../../results/store/open-store.ts';
-import { droppedEventResults, judgeRun } from '../../run/judge-run.ts';
+import type { LocalFolders } from '../../real-cluster/request.ts';
+import { makeReady } from '../../results/store/open-store.ts';
+import { ensureResultsAreSafe, makePrivateFolder } from '../measure/folders.ts';
 import { measureRequest } from '../measure/measure-request.ts';
 import { withOperator } from '../measure/operator.ts';
+import { reportMeasurement } from '../measure/report-measurement.ts';
 import { collect, outOption, reportsOption } from '../options.ts';
-import { printJson, printNote } from '../output.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { exitCodeOf, reportRun } from '../results/print-run.ts';
-import { writeReports } from '../results/run-reports.ts';
+import { exitCodeOf } from '../results/print-run.ts';
 
 export const examples: Examples = [
   ['lab measure /mnt/share', 'on a client; cause the failover, then press Enter'],
@@ -44,28 +42,17 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       // LAB_NAME names a lab, and must not become the title of a measurement.
       const name = command.getOptionValueSourceWithGlobals('name') === 'cli' ? options.name : undefined;
       const request = measureRequest(context, operands, { ...options, name });
-      const store = openStore(resolve(context.cwd, options.out));
-      await store.makeReady();
+      const folders: LocalFolders = {
+        prepareResults: async (measured) => {
+          await ensureResultsAreSafe(context, options, measured);
+          await makeReady(resolve(context.cwd, options.out));
+        },
+        makePrivate: (measured) => makePrivateFolder(context, options, measured),
+      };
       const seen = await withOperator(context, options, request, (operator) =>
-        measureCluster(request, operator),
+        measureCluster(request, operator, folders),
       );
-
-      // The facts are saved first, so that they outlive a failure of the analysis.
-      const { facts, files } = recordOfMeasurement(seen);
-      const directory = await store.begin(
-        { ...facts, broken: 'lab ended before it had judged the run' },
-        files,
-      );
-      const record = judgeRun(facts, measurementChecks(facts), droppedEventResults(seen.journal));
-      const { note } = await store.finish(record, null);
-      if (note !== undefined) printNote(context, `note: ${note}`);
-
-      await reportRun(context, { ...options, isSingleRun: true }, record, directory);
-      await writeReports(context, options, [{ record, directory }], 0);
-      if (options.json === true) {
-        printJson(context, [record]);
-        for (const leftover of seen.leftovers) printNote(context, `warning: ${leftover}`);
-      }
+      const record = await reportMeasurement(context, options, seen);
       context.exitWith(exitCodeOf([record]));
     });
 }

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { writeIntervalSetting } from '../../../provisioners/parts/cluster/cluster-settings.ts';
 import { findProgram } from '../../machines/host/programs.ts';
-import type { MeasureRequest } from '../../real-cluster/request.ts';
+import { shownCommand } from '../../real-cluster/command/shown-command.ts';
+import { commandSettings, type MeasureRequest } from '../../real-cluster/request.ts';
 import { parseMachines } from '../../real-cluster/targets.ts';
 import { longestMeasurementMs } from '../../real-cluster/when-to-end.ts';
 import type { Settings } from '../../stack.ts';
@@ -94,7 +95,7 @@ function ensureRunnable([program, ...args]: readonly string[], cwd: string, env:
     : findProgram(program, env['PATH'] ?? '') !== undefined;
   if (!exists)
     throw new UsageError(
-      `there is no program ${inQuotes(program)}`,
+      `there is no program ${inQuotes(shownCommand([program]))}`,
       "the command after '--' runs on this computer; quote all of it to use a shell",
     );
 }
@@ -115,7 +116,8 @@ function settingsOf({ set = [], client }: MeasureOptions): Settings {
     if (text === undefined) return isOptional === true ? [] : [[name, defaults.current] as const];
     const { data, error } = schema.safeParse(text);
     if (error === undefined) return [[name, data] as const];
-    throw new UsageError(`${name}=${inQuotes(text)}: ${error.issues[0]?.message ?? 'it is not valid'}`);
+    const shown = commandSettings.includes(name) ? shownCommand([text]) : text;
+    throw new UsageError(`${name}=${inQuotes(shown)}: ${error.issues[0]?.message ?? 'it is not valid'}`);
   });
   const settings = Object.fromEntries(values);
   const [unused] = unusedSettingMessages(settings);

@@ -1,4 +1,4 @@
-import { commandText } from '../../real-cluster/fault-command.ts';
+import { shownCommand } from '../../real-cluster/command/shown-command.ts';
 import type { ClientStatus, MeasureRequest, Operator } from '../../real-cluster/request.ts';
 import { inSeconds } from '../../results/figures.ts';
 import { withResolvers } from '../../util/concurrent.ts';
@@ -9,6 +9,7 @@ import { formatDuration } from '../../util/time/duration.ts';
 import { printNote } from '../output.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { styleOf, withProgress, type CommandProgress } from '../terminal/progress.ts';
+import { isInBackground, readInForeground } from './foreground.ts';
 
 const cursorUp = '\u001b[1A';
 
@@ -31,14 +32,14 @@ export async function withOperator<T>(
     if (context.stdin.isTTY === true && styleOf(context, options) === 'live') context.stderr.write(cursorUp);
     end.resolve('enter');
   };
+  const stopReading = readInForeground(context.stdin, onInput);
   const stopListening = (): void => {
-    context.stdin.off('data', onInput).pause();
+    stopReading();
     over.resolve(undefined);
   };
   context.onNextInterrupt?.(() => {
     abandon.abort(new InterruptedError());
   });
-  context.stdin.on('data', onInput).on('error', () => undefined);
   const skipOnNextInterrupt = (): void => {
     context.onNextInterrupt?.(() => {
       skip.abort(new InterruptedError());
@@ -53,6 +54,8 @@ export async function withOperator<T>(
       begin: () => {
         if (isPromptNeeded) printNote(context, promptOf(request));
         progress.announce(promptOf(request));
+        if (isInBackground(context.stdin))
+          progress.note("lab runs in the background, so Enter reaches it only after 'fg'.");
         void progress.step('measure', () => over.promise);
         hasBegun = true;
         context.onNextInterrupt?.(() => {
@@ -60,6 +63,10 @@ export async function withOperator<T>(
           skipOnNextInterrupt();
         });
         return { end: end.promise };
+      },
+      warn: (text) => {
+        if (options.quiet === true) printNote(context, text);
+        else progress.note(text);
       },
       show: statusPrinter(progress),
       conclude: () => {
@@ -80,7 +87,7 @@ const exactDuration = (seconds: number): string =>
 function promptOf({ command, forMs }: MeasureRequest): string {
   const after = forMs === undefined ? '' : `, or wait for ${exactDuration(forMs / 1000)}`;
   if (command.length === 0) return `All clients work. Cause the failover now. To end, press Enter${after}.`;
-  const text = printable(commandText(command));
+  const text = printable(shownCommand(command));
   return `All clients work. lab now runs: ${text}`;
 }
 

@@ -1,9 +1,10 @@
 import type { TimelineEvent } from '../../results/events/timeline.ts';
-import type { FaultCommand, Measurement, SeenTakeover } from '../../results/measurement.ts';
+import type { Measurement, SeenTakeover } from '../../results/measurement.ts';
 import { counted } from '../../util/text/counted.ts';
 import { lockPairOf } from '../clients/lock-pair.ts';
 import { isNfs, isOnNetwork, softOptionOf } from '../clients/mounts.ts';
 import { isWriting, type Client, type WritingClient } from '../clients/prepare-client.ts';
+import { outputCautions } from '../command/output-cautions.ts';
 import type { FollowedServer } from '../servers/follow-server.ts';
 import type { Observations } from './observations.ts';
 import type { HoldingPeriod } from '../../results/record.ts';
@@ -36,7 +37,7 @@ export function cautionsOf(seen: Observations, events: readonly TimelineEvent[])
   const { servers, log } = seen.servers;
   return [
     ...mountCautions(seen.clients.map(({ client }) => client)),
-    ...commandCautions(seen.command),
+    ...outputCautions(seen.command, seen.clientOutputFile),
     ...servers.flatMap((server) => serverCautions(server, events)),
     ...unknownServerCautions(servers, events),
     ...(log.dropped > 0
@@ -61,15 +62,6 @@ export function holderCautions(
       `${to} became active, but no client was interrupted, and lab did not see ${from ?? 'another server'} let go. Both may have been active.`,
   );
   return [...new Set([...sharing, ...unconfirmed])];
-}
-
-/** A command that halts a server often fails, so its status decides nothing. */
-function commandCautions(command: FaultCommand | null): string[] {
-  if (command === null || command.status === 0) return [];
-  if (command.endedMs === null) return ['Your command had not returned when the measurement ended.'];
-  const how = command.status === null ? 'was ended by a signal' : `ended with status ${command.status}`;
-  const last = command.output.findLast((line) => line.trim() !== '');
-  return [`Your command ${how}${last === undefined ? '' : ` (“${last.trim()}”)`}.`];
 }
 
 /** Clocks that differ by less than this are not worth a remark. */

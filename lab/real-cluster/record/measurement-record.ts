@@ -14,6 +14,9 @@ import { idTime } from '../../util/ids/id-time.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
 import { isNfs, settingsOfMount, workloadOn } from '../clients/mounts.ts';
 import type { Client } from '../clients/prepare-client.ts';
+import { commandHider } from '../command/commands-in-logs.ts';
+import { shownCommand } from '../command/shown-command.ts';
+import { commandSettings, type MeasureRequest } from '../request.ts';
 import { commonTimers, detectionMsOf } from '../servers/server-facts.ts';
 import { cautionsOf, holderCautions, notCheckedOf } from './cautions.ts';
 import type { Observations } from './observations.ts';
@@ -145,7 +148,8 @@ function settingsOf({ request, clients, servers }: Observations): RunRecord['set
     ofMounts.every(([other, its]) => other !== name || its === value),
   );
   const own = Object.entries(request.settings).map(
-    ([name, value]) => [name, typeof value === 'string' ? withoutSecrets(value) : value] as const,
+    ([name, value]) =>
+      [name, commandSettings.includes(name) ? shownCommand([String(value)]) : value] as const,
   );
   return {
     ...Object.fromEntries([...own, ...common]),
@@ -225,24 +229,33 @@ function measurementOf(seen: Observations, takeovers: SeenTakeover[], cautions: 
   };
 }
 
-function logFilesOf({ servers }: Observations): Map<string, string> {
+/** Returns a function that masks a line of a server's log. */
+function logMaskOf({ command, settings }: MeasureRequest): (line: string) => string {
+  const ofClient = commandSettings.map((name) => [String(settings[name] ?? '')]);
+  const withoutCommands = commandHider([command, ...ofClient]);
+  return (line) => withoutSecrets(withoutCommands(line));
+}
+
+function logFilesOf({ request, servers }: Observations): Map<string, string> {
+  const masked = logMaskOf(request);
   const byServer = [...groupBy(servers.log.lines(), ({ node }) => node)];
   return new Map(
     byServer.map(([node, lines]) => [
       `nodes/${node}/journal.log`,
-      lines.map(({ line }) => `${withoutSecrets(line)}\n`).join(''),
+      lines.map(({ line }) => `${masked(line)}\n`).join(''),
     ]),
   );
 }
 
 function logLinesOf(
-  { servers, journal }: Observations,
+  { request, servers, journal }: Observations,
   run: Pick<RunRecord, 'events' | 'durationMs'>,
 ): TimelineEvent[] {
+  const masked = logMaskOf(request);
   const lines = servers.log
     .lines()
     .flatMap(({ node, line, hostMs }) =>
-      parseLog(node, withoutSecrets(line)).map((each) => ({ ...each, atMs: hostMs - journal.runStartMs })),
+      parseLog(node, masked(line)).map((each) => ({ ...each, atMs: hostMs - journal.runStartMs })),
     );
   return notableLines(run, lines, () => 0);
 }

@@ -10,5 +10,7 @@ export interface Observations
   beganMs: number;
   endedBy: EndReason;
   command: FaultCommand | null;
+  /** The private file with the output of the user's own client, if a call has failed with any. */
+  clientOutputFile: string | undefined;
   leftovers: string[];
 }

@@ -19,7 +19,7 @@ export interface Applications {
    */
   readonly writers: readonly RunningWriter[];
   /** @throws InfrastructureError if an application never succeeds */
-  start(signal: AbortSignal): Promise<void>;
+  start(signal: AbortSignal, keepOutput?: RepeatedCommand['keepOutput']): Promise<void>;
   /**
    * Makes the load write without pauses for a second, and returns when each client is in the middle of a
    * write.
@@ -103,10 +103,10 @@ export function runApplications(
       return running.map(({ writer }) => writer);
     },
 
-    start: async (signal) => {
+    start: async (signal, keepOutput) => {
       for (const job of place.jobs) {
         await place.install(job, signal);
-        running.push(await startCaller(place, job, runStartMs));
+        running.push(await startCaller(place, { ...job, keepOutput }, runStartMs));
       }
       for (const caller of running) {
         const { writer, job, result } = caller;

@@ -17,6 +17,8 @@ export type RepeatedCommand = Pick<Application, 'kind' | 'client' | 'bytes'> & {
   /** The folder in which it runs (default: `clientFolder`). */
   folder?: string;
   lifetimeSeconds?: number;
+  /** Takes the output of a failed call, and returns the part that the record may have (default: all). */
+  keepOutput?: ((output: string, client: string) => string) | undefined;
 };
 
 export type Caller = Awaited<ReturnType<typeof startCaller>>;
@@ -35,6 +37,7 @@ export async function startCaller(lab: WriterMachines, job: RepeatedCommand, run
     environment,
     folder = clientFolder,
     lifetimeSeconds,
+    keepOutput = (output: string) => output,
   } = job;
   const samples: Application['samples'] = { intervalMs, dueMs: [], startMs: [], endMs: [], error: [] };
   const result: Application = { kind, client, ...(bytes && { bytes }), samples, failures: [], stoppedMs: 0 };
@@ -44,8 +47,10 @@ export async function startCaller(lab: WriterMachines, job: RepeatedCommand, run
     // application.pl prints `B` when a call begins, and `T <hex>` with the last output of a failed call.
     if (line === 'B')
       pending = { call: counters.calls, atMs: Math.round(hostMs - runStartMs), error: null, output: '' };
-    if (line.startsWith('T ') && pending)
-      pending.output = withoutSecrets(printableLines(Buffer.from(line.slice(2), 'hex').toString())).trim();
+    if (line.startsWith('T ') && pending) {
+      const output = withoutSecrets(printableLines(Buffer.from(line.slice(2), 'hex').toString()));
+      pending.output = keepOutput(output.trim(), client);
+    }
     const sample = parseSample(line);
     if (sample === undefined) return;
     const isNew = result.failures.every(

@@ -42,9 +42,13 @@ ${table('The measurement', ['What', 'Value'], givenFacts)}
 ${table('Targets', ['Client', 'Target', 'File system', 'Options'], targetRows, { stacked: true })}</section>`;
 }
 
-function commandInWords({ text, startedMs, endedMs, status, output }: FaultCommand): Html {
+function commandInWords(command: FaultCommand): Html {
+  const { text, startedMs, endedMs, status, output, outputFile, runningPid } = command;
   const how = status === null ? 'by a signal' : `with status ${status}`;
-  const end = endedMs === null ? 'did not return' : `ended at ${moment(endedMs)} ${how}`;
+  const unfinished =
+    runningPid === undefined ? 'did not return' : `was still running as process ${runningPid} when lab ended`;
+  const end = endedMs === null ? unfinished : `ended at ${moment(endedMs)} ${how}`;
   const printed = output.length > 0 && h`<pre class="more" tabindex="0">${output.join('\n')}</pre>`;
-  return h`<code>${text}</code> began at ${moment(startedMs)}, and ${end}${printed}`;
+  const file = outputFile !== undefined && h`. Its output is in <code>${outputFile}</code>`;
+  return h`<code>${text}</code> began at ${moment(startedMs)}, and ${end}${file}${printed}`;
 }

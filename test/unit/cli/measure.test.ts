@@ -7,7 +7,7 @@ import { expect } from 'chai';
 import { execa } from 'execa';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { expectGolden } from '../../golden.ts';
-import { fakeNetwork, isRunning, until } from '../real-cluster/rig.ts';
+import { fakeNetwork, until } from '../real-cluster/rig.ts';
 import { refusals } from './refusals.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
@@ -109,10 +109,10 @@ describe('lab measure', function () {
       expect((await runLab(folder, ['scenario', '--failed'])).stderr).to.contain('there is no run in');
     }));
 
-  it('does not pass if nothing happened, and ends a command that never returns', () =>
+  it('does not pass if nothing happened, and does not wait for a command that never returns', () =>
     inFolder(async (folder) => {
       const { env, share } = fakeNetwork(folder);
-      const hang = 'sleep 1000 & echo $! >pid; wait';
+      const hang = 'exec sleep 100';
       const client = [
         '--client',
         'echo $LAB_CALL >>"$LAB_DIRECTORY/own"',
@@ -127,7 +127,7 @@ describe('lab measure', function () {
       expect(verdictOf(record, 'own-client-works')).to.equal('pass');
       expect(record.applications?.[0]?.verified).to.equal(true);
       expect(record.measurement?.command).to.include({ endedMs: null });
-      await until('the command to end', () => !isRunning(Number(readFileSync(join(folder, 'pid'), 'utf8'))));
+      process.kill(Number(record.measurement?.command?.runningPid));
       expect(readdirSync(share)).to.deep.equal([]);
     }));
 
@@ -241,7 +241,7 @@ describe('lab measure', function () {
       const record = recordIn(folder);
       expect(record.measurement?.endedBy).to.equal('time');
       await until('the repair', () => readdirSync(folder).includes('repaired'));
-      expect(record.applications?.[0]?.failures[0]?.output).to.contain('password=');
+      expect(record.applications?.[0]?.failures[0]).to.include({ error: 'EXIT1', output: '' });
       expect(verdictOf(record, 'failover-seen')).to.equal('pass');
       expect(stdout + stderr + JSON.stringify(record)).to.not.match(/retnuH|Secret22/);
     }));
@@ -249,21 +249,14 @@ describe('lab measure', function () {
   it('leaves nothing on its own machine, even if it is killed', () =>
     inFolder(async (folder) => {
       const { env, share } = fakeNetwork(folder);
-      const { running, untilSaid } = startMeasuring(
-        folder,
-        env,
-        share,
-        '--',
-        'echo $$ >pid; echo begun; exec sleep 1000',
-      );
-      await untilSaid('> begun');
+      const { running, untilSaid } = startMeasuring(folder, env, share);
+      await untilSaid('Cause the failover now');
       running.kill('SIGKILL');
       await running;
       await until(
         'the keeper to clean up',
         () => readdirSync(env.TMPDIR).length + readdirSync(share).length === 0,
       );
-      await until('the command to end', () => !isRunning(Number(readFileSync(join(folder, 'pid'), 'utf8'))));
       expect(readdirSync(join(folder, 'lab-results'))).to.not.include('latest');
     }));
 });
