@@ -1,8 +1,9 @@
 import type { ExecOptions, ExecResult, Machine } from '../../machines/machine.ts';
-import { CommandError, InterruptedError, TimeoutError } from '../../util/errors.ts';
+import { CommandError, TimeoutError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { hostClock } from '../../util/time/lab-clock.ts';
 import { openChannel, type Access } from '../access/channel.ts';
+import { endWithin } from '../access/start-program.ts';
 import { startFailure } from '../access/unreachable.ts';
 import type { Server } from '../targets.ts';
 
@@ -41,17 +42,8 @@ async function ask(
   );
   if (typeof input === 'string') channel.write(input);
   channel.close();
-  const giveUp = (): void => {
-    channel.drop();
-  };
   const deadlineMs = hostClock.nowMs() + timeoutMs + loginMs;
-  const cancel = hostClock.after(timeoutMs + loginMs, giveUp);
-  if (signal?.aborted === true) giveUp();
-  signal?.addEventListener('abort', giveUp);
-  const end = await channel.ended;
-  cancel();
-  signal?.removeEventListener('abort', giveUp);
-  if (signal?.aborted === true) throw new InterruptedError();
+  const end = await endWithin(channel, timeoutMs + loginMs, signal);
   if (!lines.includes(answerBegins)) throw startFailure(destination, shellOf(access), end);
   if (hostClock.nowMs() >= deadlineMs) throw new TimeoutError(`an answer of ${name}`, timeoutMs, 'no answer');
   if (end.status !== 0 && !allowFailure)
