@@ -70,11 +70,11 @@ export function asSyslogLine(node: string, { loggedMs, program, message }: Journ
  */
 const parsers = {
   pacemaker: {
-    programs: /^(?:pacemaker|corosync$|crmd$|pengine$|lrmd$|stonith-ng$)|^\w+\(/,
+    programs: /^(?:pacemaker|corosync$|crmd$|pengine$|lrmd$|stonith-ng$)|^[\w.-]+\(/,
     parse: parsePacemakerLine,
   },
   heartbeat: {
-    programs: /^(?:heartbeat|ipfail|ResourceManager|mach_down|harc|hb_)|^[\w/.]+\(/,
+    programs: /^(?:heartbeat|ipfail|ResourceManager|mach_down|harc|hb_)|^[\w/.-]+\(/,
     parse: parseHeartbeatLine,
   },
   keepalived: { programs: /^Keepalived/, parse: parseKeepalivedLine },

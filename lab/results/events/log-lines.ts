@@ -175,7 +175,7 @@ function originRankOf(line: LogLine, isOwn: boolean): number {
 }
 
 /** Matches the lines of a resource agent, which begin with its type and the id of its resource. */
-const agentLine = /^[\w/.]+\((?!default\))|_monitor_0@|Result of \w+ operation/;
+const agentLine = /^[\w/.-]+\((?!default\))|_monitor_0@|Result of \w+ operation/;
 
 /**
  * Returns the distinct lines that best explain a failure: an agent's exit reason, then errors, then warnings.

@@ -81,6 +81,10 @@ describe("the entries of a real server's journal", () => {
     expect(kindOf('pacemaker-controld', null)).to.equal(undefined);
   });
 
+  it('include the errors of an agent with a hyphen in its name', () => {
+    expect(kindOf('LVM-activate(vg)', 'ERROR: vg0: failed to activate.')).to.equal('log');
+  });
+
   it('are kept only around outages, so that a long measurement does not grow', () => {
     const log = newServerLog();
     for (const minute of [1, 10, 20, 30]) log.add('nfs1', `minute ${minute}`, () => 60_000 * minute);

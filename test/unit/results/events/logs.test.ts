@@ -9,6 +9,13 @@ const logOf = (...lines: [seconds: number, text: string][]) =>
   lines.map(([seconds, text]) => `${new Date(2e12 + 1000 * seconds).toISOString()} a ${text}`).join('\n');
 
 describe('the reasons in a log', () => {
+  it('leave out the agent of another resource, even with a hyphen in its name', () => {
+    const log = logOf([1, 'LVM-activate(vg)[7]: ERROR: vg0: failed to activate.']);
+    const reasonsFor = (resource: string) =>
+      reasonsIn(parseLog('a', log), 9, resource).map(({ text }) => text);
+    expect([reasonsFor('fs'), reasonsFor('vg')]).to.deep.equal([[], ['vg0: failed to activate.']]);
+  });
+
   it('are its distinct lines about trouble, those of the agent first, without secrets', () => {
     const log = logOf(
       [1, 'pacemaker-execd[1]:  warning: fs_stop_0 process (PID 12) timed out'],
