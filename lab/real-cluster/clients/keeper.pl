@@ -12,18 +12,21 @@
 #
 # Its results are "done <number>", "out <job> <line>", "err <job> <line>", "exit <job> <status>" and "ended".
 # The status is "killed" if a signal ended the job, and "stuck:<pid>" if even SIGKILL did not.
+# If it cannot write them, it stops its jobs, and sends the relay "!<reason in hex>" until lab answers with "end".
 
 my $longest_line = 8192;
-my (%jobs, $results, $relay, $cleanup, $cleanup_seconds);
+my (%jobs, $results, $relay, $cleanup, $cleanup_seconds, $write_error, $may_exit);
 my ($unread, $last_number, $is_ending) = ('', 0, 0);
 
 sub add_result {
   my ($line) = @_;
   return unless $results;
   # A gap in the results would look like a stall, so a full disk ends them, and the keeper too.
-  if ((syswrite($results, "$line\n") // 0) <= length $line) {
+  my $written = syswrite $results, "$line\n";
+  if (($written // 0) <= length $line) {
+    $write_error = defined $written ? 'No space left on device' : "$!";
     undef $results;
-    begin_end(30);
+    stop_jobs(30);
   }
   send $relay, '.', MSG_DONTWAIT if $relay;
 }
@@ -54,10 +57,15 @@ sub stop_job {
   $job->{deadline} = $deadline if $deadline < ($job->{deadline} // 'inf');
 }
 
-sub begin_end {
+sub stop_jobs {
   return if $is_ending;
   ($is_ending, $cleanup_seconds) = (1, $_[0]);
   stop_job($_, 1) for values %jobs;
+}
+
+sub begin_end {
+  $may_exit = 1;
+  stop_jobs(@_);
 }
 
 sub obey {
@@ -158,8 +166,8 @@ sub keep {
   $SIG{$_} = sub { begin_end(30) } for qw(HUP INT TERM);
   sysopen $results, "$folder/results", O_WRONLY | O_APPEND or return;
   my $heard = seconds();
-  while (%jobs || !$is_ending || defined $cleanup) {
-    if ($is_ending && !%jobs) {
+  while (%jobs || !$may_exit || defined $cleanup) {
+    if ($is_ending && !%jobs && defined $cleanup) {
       start_job('cleanup', $cleanup);
       stop_job($_, $cleanup_seconds) for values %jobs;
       undef $cleanup;
@@ -167,6 +175,7 @@ sub keep {
     my $readable = wait_for_input($listener);
     tend_jobs($readable);
     $heard = seconds() if tend_relay($readable, $listener);
+    send $relay, '!' . to_hex($write_error) . "\n", MSG_DONTWAIT if $relay && defined $write_error;
     # Before its first command, the keeper has no results that lab could come back for.
     begin_end($offline_seconds) if seconds() - $heard > ($last_number ? $offline_seconds : 15);
   }

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { ClockTrack, type ClockReading } from '../../machines/clock.ts';
 import type { RunningCommand } from '../../machines/machine.ts';
 import { withResolvers } from '../../util/concurrent.ts';
@@ -22,6 +23,8 @@ export interface Keeper {
   readonly silentMs: number;
   /** Why lab will get no more results from this client; undefined as long as it may. */
   readonly whyLost: string | undefined;
+  /** True if the keeper has ended because it could not write to its folder. */
+  readonly isOutOfSpace: boolean;
   /** The processes that outlived SIGKILL. */
   readonly stuckPids: readonly number[];
   start(command: string, listeners: JobListeners): RunningCommand;
@@ -46,6 +49,8 @@ interface Job extends JobListeners {
 const clockJumpMs = 1000;
 
 const pingEveryMs = 1000;
+/** How long a keeper that cannot write its results may take to remove its folders. */
+const cleanupAfterFailureSeconds = 30;
 
 const toHex = (text: string): string => Buffer.from(text).toString('hex');
 const fromHex = (hex = ''): string => Buffer.from(hex, 'hex').toString();
@@ -69,6 +74,8 @@ export async function startKeeper(
   const places = { folder: '', workingFolder: '' };
   const counts = { results: 0, commands: 0 };
   let whyLost: string | undefined;
+  let firstBoot: string | undefined;
+  let isOutOfSpace = false;
   let lastResultMs = hostClock.nowMs();
   let send: (line: string) => void = () => undefined;
 
@@ -100,11 +107,23 @@ export async function startKeeper(
       job?.end(/^\d+$/.test(rest) ? Number(rest) : null);
     }
   };
+  const takeLine = (line: string, hostMs: number): void => {
+    const [, reason] = /^lab-cannot-write (\w+)$/.exec(line) ?? [];
+    if (reason === undefined) takeResult(line, hostMs);
+    else if (!isOutOfSpace) {
+      isOutOfSpace = true;
+      command('end', cleanupAfterFailureSeconds);
+      const parent = posix.dirname(places.folder);
+      giveUp(printable(`its results could not be written to ${parent} (${fromHex(reason)})`));
+    }
+  };
   const dialogue: Dialogue = {
     words: ['perl'],
     program: () => agentProgram([places.folder, counts.results, offlineSeconds, Number(!destination)]),
-    onReady: ([folder, workingFolder]) => {
-      if (folder === 'gone') giveUp("lab's programs on it have ended, e.g. because it has rebooted");
+    onReady: ([boot, folder, workingFolder]) => {
+      firstBoot ??= boot;
+      if (folder === 'gone')
+        giveUp(boot === firstBoot ? "lab's programs on it have ended" : 'it has rebooted');
       else if (places.folder === '')
         Object.assign(places, { folder: fromHex(folder), workingFolder: fromHex(workingFolder) });
       for (const line of unconfirmed.values()) send(line);
@@ -114,7 +133,7 @@ export async function startKeeper(
       if (hasJumped(monotonicClock, reading)) giveUp('its clock or that of this computer has stood still');
       else monotonicClock.add(reading);
     },
-    onLine: takeResult,
+    onLine: takeLine,
     refusal: (end, said) => refusalOf(destination, end, said),
   };
   const link = await openLink(access, destination, dialogue, signal);
@@ -141,6 +160,9 @@ export async function startKeeper(
     },
     get whyLost() {
       return whyLost;
+    },
+    get isOutOfSpace() {
+      return isOutOfSpace;
     },
     start: (shellCommand, listeners) => {
       const id = String(counts.commands + 1);
@@ -205,7 +227,7 @@ function refusalOf(destination: string | undefined, end: ChannelEnd, said: reado
   if (reason === 'folder')
     return new HostError(
       `lab cannot keep its results on ${where}: ${details}`,
-      'make that folder writable, or set TMPDIR there',
+      'that folder must be writable and have free space; or set TMPDIR there',
     );
   return startFailure(destination, ['perl'], end);
 }

@@ -3,8 +3,8 @@
 # Arguments: the keeper's folder ('' to start one), the number of results that lab already has, how many
 # seconds the keeper may go without lab, and 1 if lab runs on this machine.
 #
-# It prints "lab-ready <folder> <working folder>", both in hex, or "lab-ready gone" if the keeper has ended.
-# Then it prints the keeper's results, and passes commands on.
+# It prints "lab-ready <boot id> <folder> <working folder>", all in hex; the folder is "gone" if the keeper has ended.
+# Then it prints the keeper's results, and passes commands on. "lab-cannot-write <reason in hex>" ends the results.
 
 my ($folder, $known_results, $offline_seconds, $is_local) = @ARGV;
 my $working_folder = Cwd::getcwd() // '/';
@@ -45,6 +45,11 @@ sub start_keeper {
   POSIX::_exit(0);
 }
 
+sub boot_id {
+  open my $file, '<', '/proc/sys/kernel/random/boot_id' or return '';
+  return scalar <$file>;
+}
+
 my ($spool, $keeper);
 my ($unprinted, $commands) = ('', '');
 
@@ -82,10 +87,10 @@ my $is_connected = chdir($folder)
   && connect($keeper, socket_address());
 chdir '/';
 unless ($is_connected) {
-  print "\nlab-ready gone\n";
+  printf "\nlab-ready %s gone\n", to_hex(boot_id());
   exit 0;
 }
-printf "\nlab-ready %s %s\n", to_hex($folder), to_hex($working_folder);
+printf "\nlab-ready %s %s %s\n", to_hex(boot_id()), to_hex($folder), to_hex($working_folder);
 alarm $silence_limit;
 while (1) {
   my $has_more = print_results();
@@ -93,7 +98,9 @@ while (1) {
   vec($readable, $_, 1) = 1 for 0, fileno $keeper;
   next if select($readable, undef, undef, $has_more ? 0 : 1) < 1;
   pass_commands() if vec $readable, 0, 1;
+  next unless vec $readable, fileno $keeper, 1;
   # The keeper sends a byte for each new result.
-  last if vec($readable, fileno $keeper, 1) && !sysread $keeper, my $ignored, 65536;
+  sysread $keeper, my $said, 65536 or last;
+  print "lab-cannot-write $1\n" if $said =~ /!(\w+)\n/;
 }
 1 while print_results();

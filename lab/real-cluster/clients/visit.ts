@@ -47,9 +47,12 @@ export async function visitClient(
     const folders = [privateFolderOf(keeper), ...remaining()];
     const left = await removeOnNewVisit(access, target, folders);
     if (left !== undefined) return left.map(notRemoved);
+    const paths = folders.map((each) => each.path).join(' and ');
+    if (keeper.isOutOfSpace)
+      return [`lab could not confirm that it has removed ${paths} on ${where}; please check that.`];
     return [
       `lab could not reach ${where} to clean up. Its writer and any command of yours may run there for up to ${formatDuration(offlineSeconds)}.`,
-      `If they end by themselves, they remove ${folders.map((each) => each.path).join(' and ')} on ${where}; please check that.`,
+      `If they end by themselves, they remove ${paths} on ${where}; please check that.`,
     ];
   };
   return {
@@ -110,5 +113,6 @@ async function removeOnNewVisit(
   if (keeper === null) return undefined;
   const remaining = removeAtEnd(keeper, folders);
   const hasEnded = await endInTime(keeper);
+  if (keeper.isOutOfSpace) return undefined;
   return hasEnded ? remaining() : [...remaining(), privateFolderOf(keeper)];
 }

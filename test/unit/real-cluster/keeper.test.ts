@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { clientMachine } from '../../../lab/real-cluster/clients/client-machine.ts';
@@ -80,10 +80,35 @@ describe('the keeper on a client of a real cluster', function () {
       const pid = Number((await clientMachine('web1', visit.keeper).exec('echo $PPID')).stdout);
       expect(readFileSync(`/proc/${pid}/cmdline`, 'utf8')).to.contain('lab measure (keeper)');
       process.kill(pid, 'SIGKILL');
-      await until('lab to notice', () => visit.keeper.whyLost?.includes('have ended') === true);
+      await until('lab to notice', () => visit.keeper.whyLost === "lab's programs on it have ended");
       expect(await visit.leave()).to.deep.equal([]);
       expect([readdirSync(network.env.TMPDIR), readdirSync(network.share)]).to.deep.equal([[], []]);
     }));
+
+  for (const isConnected of [true, false])
+    it(`says that it cannot write its results, ${isConnected ? 'at once' : 'once lab is back'}`, () =>
+      inFolder(async (folder) => {
+        const network = fakeNetwork(folder);
+        // A limit on the size of files stands in for a full disk.
+        network.install('perl', `trap '' XFSZ; ulimit -f 64; PATH=\${PATH#*:} exec perl "$@"`);
+        const keeper = await startKeeper(network.access, 'web1', 60, noSignal);
+        const [go, done] = [join(folder, 'go'), join(folder, 'done')];
+        const flood = `echo ready; until [ -e '${go}' ]; do sleep 0.1; done; seq 100000`;
+        let isReady = false;
+        keeper.atEnd(`touch '${done}'`, { onLine: () => undefined });
+        const job = keeper.start(flood, { onLine: () => (isReady = true) });
+        await until('the job to start', () => isReady);
+        if (!isConnected) network.cut();
+        writeFileSync(go, '');
+        await until('the job to end', () => existsSync(done));
+        if (!isConnected) network.mend();
+        await job.ended;
+        expect(keeper.whyLost).to.match(
+          /^its results could not be written to \S+tmp \((?:No space left on device|File too large)\)$/,
+        );
+        await keeper.end(5);
+        await until('the keeper to clean up', () => readdirSync(network.env.TMPDIR).length === 0);
+      }));
 
   it('is given up if it stands still, although its connection works', () =>
     inFolder(async (folder) => {
