@@ -1,11 +1,8 @@
 import { differencesAt, inspectionsDuring, type Difference } from '../../lab/explain/evidence/inspections.ts';
+import { notKnownAt, type NotKnown } from '../../lab/explain/evidence/not-known.ts';
+import { runOf } from '../../lab/explain/evidence/run.ts';
 import { twoActiveOf } from '../../lab/explain/harms/two-active.ts';
-import {
-  Topic,
-  type Answers,
-  type Inspection,
-  type OutageInspection,
-} from '../../lab/results/cluster/inspection.ts';
+import type { OutageInspection, Topic } from '../../lab/results/cluster/inspection.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { listed } from '../../lab/util/text/counted.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
@@ -55,14 +52,40 @@ const labels: Record<Exclude<Topic, 'path'>, readonly [added: string, missing: s
 const listedTopics: readonly Topic[] = ['file', 'unit', 'failed-unit', 'listening', 'process'];
 const maxListed = 8;
 
+const notKnown = 'not known';
+
+const topicNames: Record<Topic, string> = {
+  address: 'addresses',
+  link: 'links',
+  route: 'routes',
+  path: 'the route in use',
+  neighbour: 'ARP entries',
+  firewall: 'firewall rules',
+  queue: 'queues',
+  hosts: '/etc/hosts',
+  file: 'changed files',
+  listening: 'ports',
+  export: 'exports',
+  mount: 'mounts',
+  full: 'full file systems',
+  unit: 'running units',
+  'failed-unit': 'failed units',
+  process: 'processes',
+  disk: 'suspended disks',
+  drbd: 'DRBD',
+  cib: 'the CIB',
+  failure: 'failed actions',
+  fencing: 'fencing',
+};
+
 export function inspectionViewsOf(record: RunRecord): InspectionView[] {
-  const { healthy, outages = [] } = record.inspections ?? {};
-  if (healthy === undefined || healthy === null) return [];
+  const outages = record.inspections?.outages ?? [];
+  if (outages.length === 0) return [];
   const main = mainInspectionOf(record);
   return outages.map((inspection) => ({
     title: `What differs from the healthy cluster, ${moment(inspection.atMs)} into the run`,
     isMain: inspection === main,
-    rows: [...rowsOf(differencesAt(inspection, record)), ...unansweredRows(inspection, healthy)],
+    rows: [...rowsOf(differencesAt(inspection, record)), ...notKnownRows(inspection, record)],
   }));
 }
 
@@ -87,25 +110,33 @@ function rowsOf(differences: readonly Difference[]): InspectionView['rows'] {
   });
 }
 
-/**
- * Names what could not be compared, so that it is not taken for unchanged. A machine that is down is no news.
- */
-function unansweredRows(now: Inspection, healthy: Inspection): InspectionView['rows'] {
-  const rowFor = (machine: string, answers: Answers = {}, before: Answers = {}): InspectionView['rows'] => {
-    const topics = Topic.options.filter((topic) => topic in before && !(topic in answers));
-    return topics.length === 0 ? [] : [{ machine, what: 'no answer about', text: listed(topics, maxListed) }];
-  };
+/** Names what could not be compared, so that it is not taken for unchanged. */
+function notKnownRows(now: OutageInspection, record: RunRecord): InspectionView['rows'] {
+  const rowOf = (text: string, machine = 'cluster'): InspectionView['rows'][number] => ({
+    machine,
+    what: notKnown,
+    text,
+  });
+  const healthy = record.inspections?.healthy ?? undefined;
+  if (healthy === undefined) return [rowOf('its healthy state (it was not inspected)')];
+  const scheduler = now.notKnown?.scheduler;
   return [
-    ...rowFor('cluster', now.pacemaker, healthy.pacemaker),
-    ...Object.entries(now.machines).flatMap(([machine, answers]) =>
-      rowFor(machine, answers, healthy.machines[machine]),
+    ...notKnownAt(now, healthy, runOf(record)).map((each) =>
+      rowOf(`${subjectOf(each)} (${each.why})`, each.machine),
     ),
+    ...(scheduler === undefined ? [] : [rowOf(`what Pacemaker's scheduler would do (${scheduler})`)]),
   ];
 }
 
+function subjectOf({ machine, topics, isOfHealthy }: NotKnown): string {
+  const whole = machine === undefined ? "Pacemaker's view" : 'its state';
+  const subject = topics?.map((topic) => topicNames[topic]).join(', ') ?? whole;
+  return isOfHealthy ? `${subject} before the fault` : subject;
+}
+
 /**
- * Renders the differences. With `maxRows`, each row is cut to one line, and the rest is left to
- * `lab explain`.
+ * Renders the differences. With `maxRows`, each difference is cut to one line, and the rest is left to
+ * `lab explain`. A reason is never cut.
  */
 export function differenceLines(
   { title, rows }: InspectionView,
@@ -119,8 +150,13 @@ export function differenceLines(
   const lines = shown.flatMap(({ machine, what, text }) => {
     const lead = `  ${printable(machine).padEnd(machineWidth)}  `;
     const [first = '', ...rest] = hanging(lead, `${what}: ${text}`, width - 2);
-    return maxRows === Infinity || rest.length === 0 ? [first, ...rest] : `${first} …`;
+    return maxRows === Infinity || what === notKnown || rest.length === 0 ? [first, ...rest] : `${first} …`;
   });
-  const more = shown.length < rows.length ? [`  lab explain has ${rows.length - shown.length} more`] : [];
-  return [paint('bold', title), ...lines, ...more];
+  return [paint('bold', title), ...lines, ...moreLines(rows.slice(shown.length))];
+}
+
+function moreLines(hidden: InspectionView['rows']): string[] {
+  if (hidden.length === 0) return [];
+  const isIncomplete = hidden.some(({ what }) => what === notKnown);
+  return [`  lab explain has ${hidden.length} more${isIncomplete ? ', including what is not known' : ''}`];
 }

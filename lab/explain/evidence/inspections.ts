@@ -1,5 +1,6 @@
 import {
   Topic,
+  serverTopics,
   type Answers,
   type Inspection,
   type OutageInspection,
@@ -113,24 +114,48 @@ function isMeaningless(
 const hasAddressAmong = (line: string, addresses: readonly string[]): boolean =>
   line.split(/[\s/:]/).some((word) => addresses.includes(word));
 
-/** Only servers are asked about these topics. */
 const serversIn = ({ machines }: Inspection): Answers[] =>
-  Object.values(machines).filter(({ mount, unit, listening }) => (mount ?? unit ?? listening) !== undefined);
+  Object.values(machines).filter((answers) => serverTopics.some((topic) => topic in answers));
+
+/** Returns true if a server of the healthy cluster has not answered about a topic, or about anything. */
+function isIncomplete(topic: Topic, { healthy, now }: Omit<Comparison, 'serviceAddresses'>): boolean {
+  // A record has the reason for each missing answer, or else the server has answered during the outage.
+  const mentions = [healthy.machines, healthy.notKnown?.machines ?? {}, now.machines].flatMap((each) =>
+    Object.entries<object>(each),
+  );
+  const servers = mentions.filter(([, byTopic]) => serverTopics.some((each) => each in byTopic));
+  return servers.some(([name]) => healthy.machines[name]?.[topic] === undefined);
+}
 
 /** A server that gave no answer may have the line too. */
 export function isOnEveryServer(line: string, topic: Topic, inspection: Inspection): boolean {
   return serversIn(inspection).every((answers) => answers[topic]?.includes(line) !== false);
 }
 
+function hasUnknownAddresses(inspection: Inspection): boolean {
+  const failed = Object.values(inspection.notKnown?.machines ?? {});
+  return (
+    serversIn(inspection).some(({ address }) => address === undefined) ||
+    failed.some(({ address, mount }) => address !== undefined && mount !== undefined)
+  );
+}
+
+/** Returns true if the parts of a service can be compared in this topic. */
+export function isComparable(topic: Topic, now: Inspection, { inspections }: Inspected): boolean {
+  const healthy = inspections?.healthy ?? undefined;
+  return (
+    healthy !== undefined &&
+    !isIncomplete(topic, { healthy, now }) &&
+    !isIncomplete('address', { healthy, now })
+  );
+}
+
 /**
  * Compares the parts of a service with the server that had them. A server that has the service address should
  * have all of them. Any other server may have some of them, or none.
  */
-function compareMoving(
-  machine: string,
-  topic: Topic,
-  { healthy, now, serviceAddresses }: Comparison,
-): Difference[] {
+function compareMoving(machine: string, topic: Topic, comparison: Comparison): Difference[] {
+  const { healthy, now, serviceAddresses } = comparison;
   const before = healthy.machines[machine];
   const answers = now.machines[machine];
   const servers = serversIn(healthy);
@@ -138,7 +163,7 @@ function compareMoving(
   const own = compare(machine, topic, before?.[topic], lines);
   if (lines === undefined || before === undefined || !servers.includes(before)) return own;
   // Without the answer of every healthy server, a part of the service cannot be told from something new.
-  if (servers.some((each) => each[topic] === undefined)) return [];
+  if (isIncomplete(topic, comparison)) return [];
 
   const fixedAddresses = servers.flatMap(addressesOf).filter((each) => !serviceAddresses.includes(each));
   const moves = (line: string): boolean =>
@@ -155,7 +180,11 @@ function compareMoving(
     servedBy(each).some((address) => !served.includes(address)),
   );
   const present = [...lines, ...(isWhole ? [] : partsOn(withOthers))];
-  const missing = [...new Set(partsOn(origins))].filter((line) => !present.includes(line));
+  const mayBeElsewhere =
+    !isWhole && (withOthers.some((each) => each[topic] === undefined) || hasUnknownAddresses(now));
+  const missing = mayBeElsewhere
+    ? []
+    : [...new Set(partsOn(origins))].filter((line) => !present.includes(line));
   const parts = partsOn(servers);
   return [
     ...missing.map((line): Difference => ({ machine, topic, change: 'missing', line })),

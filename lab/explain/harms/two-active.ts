@@ -67,6 +67,8 @@ function blockedByFirewall({ run, overlap, first, second }: Takeover): TwoActive
   const [inspection] = inspectionsDuring({ ...run, startMs: overlap.fromMs, endMs: overlap.toMs });
   if (traffic === undefined || inspection === undefined) return undefined;
   const [sources = [], own = []] = [first, second].map((server) => addressesOf(inspection.machines[server]));
+  // Without the addresses, an earlier rule that lets the peer pass would be overlooked.
+  if (sources.length === 0 || own.length === 0) return undefined;
   const packet = {
     protocols: traffic.protocols,
     destinationPorts: traffic.ports,

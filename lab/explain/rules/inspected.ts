@@ -9,6 +9,7 @@ import {
   addressesOf,
   differencesAt,
   inspectionsDuring,
+  isComparable,
   isOnEveryServer,
   type Difference,
 } from '../evidence/inspections.ts';
@@ -221,7 +222,8 @@ function exportOf(line: string): { path: string; clients: string; words: string[
 /**
  * The server rejects an NFS client, and the export for that client differs in a way that causes this error.
  */
-export const changedExport = ruleFor((look, { client }) => {
+export const changedExport = ruleFor((look, stall) => {
+  const { client } = stall;
   const { server, clientAddress, errors } = look;
   const { mount, export: exports = [] } = answersOf(look, server);
   const isForClient = (line: string): boolean => {
@@ -237,7 +239,8 @@ export const changedExport = ruleFor((look, { client }) => {
     before.some((each) => each.startsWith(`${exportOf(line).path}/`));
   const [used, ...others] = before.filter((line) => !isParent(line));
   if (used === undefined || others.length > 0 || !missing.includes(used)) return undefined;
-  if (mount === undefined || linesOf(look, server, 'mount', 'missing').length > 0) return undefined;
+  const areMountsKnown = mount !== undefined && isComparable('mount', look.inspection, stall);
+  if (!areMountsKnown || linesOf(look, server, 'mount', 'missing').length > 0) return undefined;
 
   const { path, clients, words } = exportOf(used);
   const replacement = added.find((line) => exportOf(line).path === path && isForClient(line));

@@ -1,3 +1,4 @@
+import type { Inspection } from '../../results/cluster/inspection.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Measurement, SeenTakeover } from '../../results/measurement.ts';
 import { counted } from '../../util/text/counted.ts';
@@ -34,12 +35,13 @@ function cautionsOfClient({ target: { text }, folder: { mount, isDirect } }: Wri
 }
 
 export function cautionsOf(seen: Observations, events: readonly TimelineEvent[]): string[] {
-  const { servers, log } = seen.servers;
+  const { servers, log, inspections } = seen.servers;
   return [
     ...mountCautions(seen.clients.map(({ client }) => client)),
     ...outputCautions(seen.command, seen.clientOutputFile),
     ...servers.flatMap((server) => serverCautions(server, events)),
     ...unknownServerCautions(servers, events),
+    ...inspectionCautions(inspections.healthy),
     ...(log.dropped > 0
       ? [`The servers logged too much: ${counted(log.dropped, 'line')} could not be kept.`]
       : []),
@@ -96,6 +98,16 @@ function serverCautions(server: FollowedServer, events: readonly TimelineEvent[]
       `${counted(unreadableEntries, 'entry', 'entries')} in the journal of ${name} could not be read.`,
     );
   return cautions;
+}
+
+function inspectionCautions(healthy: Inspection | null): string[] {
+  if (healthy === null) return [];
+  return Object.entries(healthy.notKnown?.machines ?? {})
+    .filter(([name]) => !(name in healthy.machines))
+    .map(
+      ([name, reasons]) =>
+        `lab could not inspect ${name} (${Object.values(reasons)[0]}), so what changed there is not known.`,
+    );
 }
 
 function unknownServerCautions(

@@ -67,7 +67,7 @@ export function serverWatch(
       const inspect = (down: string[], stopped: AbortSignal): ReturnType<typeof inspectLab> => {
         // A client without a connection would answer much later, about another state.
         const silent = clients.filter(({ keeper }) => !keeper.isAnswering).map(({ name }) => name);
-        return inspectLab(cluster, { skipped: [...down, ...silent], clocks: healthy?.clocks }, stopped);
+        return inspectLab(cluster, { outOfReach: [...down, ...silent], clocks: healthy?.clocks }, stopped);
       };
       inspector = watchForOutages({ watch, writers, inspect, signal });
     },

@@ -29,11 +29,21 @@ export const Topic = z.enum([
 ]);
 export type Topic = z.infer<typeof Topic>;
 
+export const serverTopics: readonly Topic[] = Topic.options.slice(
+  Topic.options.indexOf('listening'),
+  Topic.options.indexOf('cib'),
+);
+export const pacemakerTopics: readonly Topic[] = ['cib', 'failure', 'fencing'];
+
 /**
  * Lines of text by topic. A topic is absent if its command failed, did not end in time, or printed too much.
  */
 export const Answers = z.partialRecord(Topic, z.array(z.string()));
 export type Answers = z.infer<typeof Answers>;
+
+/** For each topic that has no answer, the reason. */
+export const Reasons = z.partialRecord(Topic, z.string());
+export type Reasons = z.infer<typeof Reasons>;
 
 /** Something in Pacemaker's configuration or status that may keep a service from running. */
 export const Suspect = z.strictObject({
@@ -74,6 +84,16 @@ export const Inspection = z.strictObject({
   machines: z.record(z.string(), Answers),
   /** Pacemaker's view of the cluster; absent with other managers, or if Pacemaker did not answer. */
   pacemaker: Answers.optional(),
+  /** Why answers are missing. Absent before version 15. */
+  notKnown: z
+    .strictObject({
+      /** By machine. A machine that lab knew to be down was not asked, and is absent. */
+      machines: z.record(z.string(), Reasons),
+      pacemaker: Reasons.optional(),
+      /** Why Pacemaker's scheduler could not be asked what keeps a service from running. */
+      scheduler: z.string().optional(),
+    })
+    .optional(),
 });
 export type Inspection = z.infer<typeof Inspection>;
 

@@ -7,14 +7,15 @@ import { readOrEmpty, replaceFile } from '../../util/files/files.ts';
 import { hostWork } from '../../util/time/lab-clock.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 import { askPacemaker } from './ask-pacemaker.ts';
-import { inspectMachines, type InspectedMachine } from './inspect-machines.ts';
+import { ask, notAsked, questionsFor } from './inspect-machines.ts';
+import type { InspectedMachine } from './replies.ts';
 
 /** The file in the folder of a lab that keeps the inspection of the healthy cluster. */
 export const healthyFile = 'inspection.json';
 
 const HealthyInspection = z.strictObject({
   /** Raise this when a question changes, so that frozen clusters are inspected again. */
-  schema: z.literal(1),
+  schema: z.literal(2),
   /** The clock of each machine at the time, in seconds since the epoch. */
   clocks: z.record(z.string(), z.number()),
   inspection: Inspection,
@@ -50,7 +51,7 @@ export async function inspectHealthy(
   const clocks = await readClocks(cluster.lab, signal);
   const { proofs: _, ...inspection } = await inspectLab(cluster, { isHealthy: true }, signal);
   signal.throwIfAborted();
-  return { schema: 1, clocks, inspection };
+  return { schema: 2, clocks, inspection };
 }
 
 /** Returns undefined if the cluster was frozen by a version of lab that asked other questions, or none. */
@@ -66,12 +67,14 @@ interface InspectOptions {
   isHealthy?: boolean;
   /** Machines that are known to be down or paused. */
   skipped?: readonly string[];
+  /** Machines that cannot be asked now, although they may be running. */
+  outOfReach?: readonly string[];
   clocks?: HealthyInspection['clocks'] | undefined;
 }
 
 export async function inspectLab(
   { lab, hasPacemaker, serviceAddresses, clientAddresses }: InspectedCluster,
-  { isHealthy = false, skipped = [], clocks = {} }: InspectOptions,
+  { isHealthy = false, skipped = [], outOfReach = [], clocks = {} }: InspectOptions,
   signal: AbortSignal,
 ): Promise<Omit<OutageInspection, 'atMs'>> {
   const targets = lab.machines
@@ -81,19 +84,37 @@ export async function inspectLab(
         ({ name, role }) => name === machine.name && role === 'server',
       );
       const peers = isServer ? clientAddresses : serviceAddresses;
-      return { machine, isServer, peers, healthyAtSeconds: clocks[machine.name] };
+      return { machine, isServer, peers, filesSince: isHealthy ? ('now' as const) : clocks[machine.name] };
     });
-  const machines = await inspectMachines(targets, signal);
-  const servers = targets.filter(({ isServer, machine }) => isServer && machine.name in machines);
+  const all = await Promise.all(
+    targets.map(async (target) => {
+      const { machine } = target;
+      const questions = questionsFor(target);
+      const findings = outOfReach.includes(machine.name)
+        ? notAsked(questions, { why: 'it was out of reach' })
+        : await ask(machine, questions, signal);
+      return { ...target, ...findings };
+    }),
+  );
+  const asked = all.filter(({ wasAsked }) => wasAsked);
+  const incomplete = all.filter(({ reasons }) => hasAny(reasons));
+  const servers = asked.filter(({ isServer }) => isServer).map(({ machine }) => machine);
   const view = hasPacemaker
-    ? await askPacemaker(
-        servers.map(({ machine }) => machine),
-        isHealthy ? [] : serviceAddresses,
-        signal,
-      )
+    ? await askPacemaker(servers, isHealthy ? [] : serviceAddresses, signal)
     : undefined;
-  return { machines, ...(view && { pacemaker: view.answers }), proofs: view?.proofs ?? [] };
+  return {
+    machines: Object.fromEntries(asked.map(({ machine, answers }) => [machine.name, answers])),
+    ...(view && hasAny(view.answers) && { pacemaker: view.answers }),
+    notKnown: {
+      machines: Object.fromEntries(incomplete.map(({ machine, reasons }) => [machine.name, reasons])),
+      ...(view && hasAny(view.reasons) && { pacemaker: view.reasons }),
+      ...(view?.whyNoProof !== undefined && { scheduler: view.whyNoProof }),
+    },
+    proofs: view?.proofs ?? [],
+  };
 }
+
+const hasAny = (byTopic: object): boolean => Object.keys(byTopic).length > 0;
 
 async function readClocks(
   { machines }: InspectedCluster['lab'],

@@ -1,12 +1,6 @@
-import type { Machine } from '../../machines/machine.ts';
-import { Topic, type Answers } from '../../results/cluster/inspection.ts';
-import { LabError, ignoring } from '../../util/errors.ts';
 import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
-import { withoutSecrets } from '../../util/text/secrets.ts';
-import { machineQuestions, serverQuestions, type Questions } from './questions.ts';
-
-/** An inspection only runs commands, and none of them changes anything. */
-export type InspectedMachine = Pick<Machine, 'name' | 'exec'>;
+import { machineQuestions, serverQuestions, type FilesSince, type Questions } from './questions.ts';
+import { findingsOf, outputOf, type Failed, type Findings, type InspectedMachine } from './replies.ts';
 
 export interface InspectionTarget {
   machine: InspectedMachine;
@@ -16,82 +10,61 @@ export interface InspectionTarget {
    * client.
    */
   peers: readonly string[];
-  /**
-   * When the healthy cluster was inspected, on the machine's own clock. Files that have changed since then
-   * are listed.
-   */
-  healthyAtSeconds?: number | undefined;
+  filesSince: FilesSince;
+}
+
+export interface MachineFindings extends Findings {
+  /** False if the machine could not be asked anything. Every topic then has the same reason. */
+  wasAsked: boolean;
 }
 
 /** Emulated machines need a few seconds to start all commands. */
 const limitSeconds = 15;
 /** A machine may need this much longer to start the program and to send its output. */
 const marginMs = 10_000;
-const maxLinesPerTopic = 1000;
-const maxLineLength = 300;
 
-/** Inspects machines side by side. A machine that does not answer is left out. */
-export async function inspectMachines(
-  targets: readonly InspectionTarget[],
-  signal: AbortSignal,
-): Promise<Record<string, Answers>> {
-  const results = await Promise.all(
-    targets.map(async ({ machine, isServer, peers, healthyAtSeconds }) => {
-      const questions = { ...machineQuestions(peers, healthyAtSeconds), ...(isServer && serverQuestions) };
-      const answers = await ask(machine, questions, signal).catch(ignoring(LabError));
-      return answers === null ? [] : [[machine.name, answers] as const];
-    }),
-  );
-  return Object.fromEntries(results.flat());
+export function questionsFor({ isServer, peers, filesSince }: InspectionTarget): Questions {
+  return { ...machineQuestions(peers, filesSince), ...(isServer && serverQuestions) };
 }
 
-/**
- * Runs the commands of all questions at once. A question whose command fails or does not end in time gets no
- * answer.
- */
+/** Runs the commands of all questions at once. Each question gets an answer, or a reason why it has none. */
 export async function ask(
   machine: InspectedMachine,
   questions: Questions,
   signal: AbortSignal,
   seconds = limitSeconds,
-): Promise<Answers> {
+): Promise<MachineFindings> {
   const program = guestProgram(new URL('ask-at-once.pl', import.meta.url));
   const commands = Object.entries(questions).flatMap(([topic, { command }]) => [topic, command]);
   const options = { timeoutMs: 1000 * seconds + marginMs, signal };
-  const { stdout } = await machine.exec(perlCommand(program, seconds, ...commands), options);
-  const sections = sectionsOf(stdout);
-  const answers: Answers = {};
-  for (const topic of Topic.options) {
-    const lines = sections.get(topic);
-    const question = questions[topic];
-    if (lines !== undefined && question !== undefined) answers[topic] = question.read(lines);
-  }
-  return keptAnswers(answers);
+  const output = await outputOf(machine, perlCommand(program, seconds, ...commands), options);
+  if (typeof output !== 'string') return notAsked(questions, output);
+  const sections = sectionsOf(output);
+  const replies = Object.entries(questions).map(([topic, { read }]) => {
+    const section = sections.get(topic) ?? { why: 'the answer was cut off' };
+    return [topic, 'why' in section ? section : read(section)] as const;
+  });
+  return { ...findingsOf(Object.fromEntries(replies)), wasAsked: true };
 }
 
-/** Returns the distinct lines without secrets, within the limits of a record. */
-function keptLines(lines: readonly string[]): string[] {
-  const distinct = [...new Set(lines)].slice(0, maxLinesPerTopic);
-  return [...new Set(distinct.map((line) => withoutSecrets(line).slice(0, maxLineLength)))];
+export function notAsked(questions: Questions, failed: Failed): MachineFindings {
+  const replies = Object.keys(questions).map((topic) => [topic, failed] as const);
+  return { ...findingsOf(Object.fromEntries(replies)), wasAsked: false };
 }
 
-/**
- * Leaves out an answer that is too long, because the lines that are cut off would seem to be gone. Changed
- * files are only ever added.
- */
-export function keptAnswers(answers: Answers): Answers {
-  const whole = Object.entries(answers).filter(
-    ([topic, lines]) => topic === 'file' || new Set(lines).size <= maxLinesPerTopic,
-  );
-  return Object.fromEntries(whole.map(([topic, lines]) => [topic, keptLines(lines)]));
-}
-
-function sectionsOf(output: string): Map<string, string[]> {
-  const sections = new Map<string, string[]>();
-  let lines: string[] = [];
+/** A section is only known to be complete once the next one begins. */
+function sectionsOf(output: string): Map<string, string[] | Failed> {
+  const sections = new Map<string, string[] | Failed>();
+  let open: { topic: string; lines: string[] } | undefined;
   for (const line of output.split('\n')) {
-    if (line.startsWith('== ')) sections.set(line.slice(3), (lines = []));
-    else if (line.trim() !== '') lines.push(line.slice(1));
+    const [, topic, why] = /^== (\S+)(?: (.+))?$/s.exec(line) ?? [];
+    if (topic === undefined) {
+      if (line.trim() !== '') open?.lines.push(line.slice(1));
+      continue;
+    }
+    if (open !== undefined) sections.set(open.topic, open.lines);
+    if (why !== undefined) sections.set(topic, { why });
+    open = why === undefined ? { topic, lines: [] } : undefined;
   }
   return sections;
 }

@@ -6,7 +6,7 @@ import { unlessThrows } from '../../util/errors.ts';
 /** The parser returns an element as its tag with the children, and its attributes under the key `:@`. */
 type Parsed = Record<string, unknown>;
 
-/** Returns the root element of a document; undefined if the text is not XML. */
+/** Returns the root element of a document; undefined if the text is not XML, or is cut off. */
 export function parseXml(xml: string): Element | undefined {
   // Loaded here, because most commands read no XML and start faster without it.
   const { XMLParser } = createRequire(import.meta.url)('fast-xml-parser') as typeof FastXmlParser;
@@ -17,7 +17,7 @@ export function parseXml(xml: string): Element | undefined {
     attributeNamePrefix: '',
     htmlEntities: true,
   });
-  return unlessThrows(() => (parser.parse(xml) as Parsed[]).flatMap(elementOf)[0]);
+  return unlessThrows(() => (parser.parse(xml, true) as Parsed[]).flatMap(elementOf)[0]);
 }
 
 function elementOf({ ':@': attributes = {}, ...named }: Parsed): Element[] {

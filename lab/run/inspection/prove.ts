@@ -6,13 +6,13 @@ import {
   type Element,
 } from '../../own-cluster/tools/element.ts';
 import type { Proof } from '../../results/cluster/inspection.ts';
-import { parseXml } from './parse-xml.ts';
 import { suspectsIn, type Removable } from './suspects.ts';
 
 /**
- * Gives a CIB to Pacemaker's scheduler, and returns the output of `crm_simulate --simulate --output-as=xml`.
+ * Gives a CIB to Pacemaker's scheduler, and returns the status that it would bring about; undefined if it does
+ * not answer.
  */
-export type Simulate = (cib: string) => Promise<string>;
+export type Simulate = (cib: string) => Promise<Element | undefined>;
 
 /** Each question to the scheduler takes a quarter of a second in the guest. */
 const maxSuspects = 16;
@@ -32,8 +32,7 @@ export async function proveWhyStopped(cib: Element, address: string, simulate: S
   const simulateWithout = async (removed: readonly Removable[]): Promise<Element | undefined> => {
     if (answers.includes(undefined)) return undefined;
     const elements = removed.flatMap((each) => each.elements);
-    const answer = parseXml(await simulate(xmlOf(without(elements, cib))));
-    answers.push(descendantsOf(answer, 'revised_cluster_status')[0]);
+    answers.push(await simulate(xmlOf(without(elements, cib))));
     return answers.at(-1);
   };
   const prove: Prove = async (removed) => {

@@ -1,9 +1,10 @@
 import type { Topic } from '../../results/cluster/inspection.ts';
+import { guestCommands } from '../../util/programs/guest-program.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /**
- * A command that only reads and exits with 0, and a function that reduces its output to what stays the same
- * on a healthy machine.
+ * A command that only reads, and a function that reduces its output to what stays the same on a healthy
+ * machine. The command exits with 0 only if its answer is complete; otherwise it prints the reason.
  */
 export interface Question {
   command: string;
@@ -11,6 +12,18 @@ export interface Question {
 }
 
 export type Questions = Partial<Record<Topic, Question>>;
+
+/**
+ * When the healthy cluster was inspected, in seconds on the machine's own clock; `now` in that inspection
+ * itself, and undefined if the clock could not be read.
+ */
+export type FilesSince = number | 'now' | undefined;
+
+const script = (file: string): string => guestCommands(new URL(file, import.meta.url)).join('\n');
+const fail = (reason: string): string => `{ echo ${shellQuote(reason)} >&2; exit 1; }`;
+const isRoot = '[ "$(id -u)" = 0 ]';
+/** ss names the programs of other users only to root. */
+const withoutRoot = 'not root';
 
 const wordsOf = (line: string): string[] => line.trim().split(/\s+/);
 const tidied = (lines: readonly string[]): string[] => lines.map((line) => wordsOf(line).join(' '));
@@ -24,10 +37,8 @@ const routineFiles = /^\/etc\/(?:lvm\/|mtab$|adjtime$|resolv\.conf$|ld\.so\.cach
 /**
  * Returns the questions for any machine.
  * @param peers the addresses that the machine must reach: those of the clients, or of the service
- * @param sinceSeconds when the healthy cluster was inspected, on the clock of this machine
  */
-export function machineQuestions(peers: readonly string[], sinceSeconds: number | undefined): Questions {
-  const changedFiles = `find /etc /usr/local -xdev ! -type d -newerct @${sinceSeconds ?? 0}`;
+export function machineQuestions(peers: readonly string[], filesSince: FilesSince): Questions {
   return {
     address: {
       command: 'ip -o -4 address show scope global',
@@ -35,34 +46,45 @@ export function machineQuestions(peers: readonly string[], sinceSeconds: number 
     },
     link: { command: 'ip -o link show', read: (lines) => lines.flatMap(linkOf) },
     route: { command: 'ip route show && ip rule show', read: tidied },
-    path: {
-      command: peers.map(routeQuery).join('; '),
-      read: (lines) => lines.map((line) => line.replace(/ (?:src|uid) .*/, '')),
-    },
+    ...(peers.length > 0 && {
+      path: {
+        command: peers.map(routeQuery).join('\n'),
+        read: (lines) => lines.map((line) => line.replace(/ (?:src|uid) .*/, '')),
+      },
+    }),
     neighbour: { command: 'ip -4 neighbour show nud permanent', read: tidied },
-    firewall: {
-      // Both programs would load their kernel modules, so ask only those that are in use.
-      command: [
-        '{ [ ! -d /sys/module/nf_tables ] || nft -s list ruleset || iptables-save; }',
-        '{ [ ! -d /sys/module/iptable_filter ] || iptables-legacy-save || iptables-save; }',
-      ].join(' && '),
-      read: firewallRules,
-    },
+    firewall: { command: `${script('in-kernel.sh')}\n${script('firewall.sh')}`, read: firewallRules },
     queue: {
       command: 'tc qdisc show',
       read: (lines) => tidied(lines.filter((line) => /^qdisc (?:netem|tbf|htb) /.test(line))),
     },
     hosts: { command: 'cat /etc/hosts', read: (lines) => tidied(lines).filter((line) => /^[^#]/.test(line)) },
     file: {
-      command: sinceSeconds === undefined ? 'true' : changedFiles,
+      command: changedFilesQuery(filesSince),
       read: (lines) => lines.filter((path) => path !== '/etc/hosts' && !routineFiles.test(path)),
     },
   };
 }
 
 export const serverQuestions: Questions = {
-  listening: { command: 'ss -Hltnp', read: (lines) => lines.flatMap(listenerOf) },
-  export: { command: 'exportfs -s', read: tidied },
+  listening: {
+    // With PROC_ROOT, ss reads /proc. Otherwise it would load the module tcp_diag.
+    command: `${isRoot} || echo ${withoutRoot}; PROC_ROOT=/proc ss -Hltnp`,
+    read: (lines) => {
+      const unnamed = lines[0] === withoutRoot ? '(program not known)' : 'kernel';
+      return lines.filter((line) => line !== withoutRoot).flatMap((line) => listenerOf(line, unnamed));
+    },
+  },
+  export: {
+    command: [
+      // A machine that has neither the program nor the kernel's NFS server exports nothing.
+      'command -v exportfs >/dev/null || [ -e /proc/fs/nfsd/threads ] || exit 0',
+      // Without root, exportfs cannot lock its table, and still exits with 0.
+      `${isRoot} || ${fail('exportfs needs root')}`,
+      'exportfs -s',
+    ].join('\n'),
+    read: tidied,
+  },
   mount: {
     command: "sed -n '\\|^/dev/|p' /proc/mounts",
     read: (lines) => lines.map((line) => wordsOf(line).slice(0, 4).join(' ')),
@@ -73,21 +95,44 @@ export const serverQuestions: Questions = {
   },
   unit: { command: unitQuery('running'), read: unitNames },
   'failed-unit': { command: unitQuery('failed'), read: unitNames },
-  process: { command: `${processQuery()} && sleep 0.3 && ${processQuery()}`, read: stuckProcesses },
+  process: {
+    command: [
+      `[ -r /proc/1/stat ] || ${fail('/proc hides the processes of other users')}`,
+      `${processQuery()} && sleep 0.3 && ${processQuery()}`,
+    ].join('\n'),
+    read: stuckProcesses,
+  },
   disk: {
-    command: '[ ! -d /sys/module/dm_mod ] || dmsetup info -c --noheadings -o name,suspended',
+    command: ifInKernel('dm_mod', 'dm_table_create', 'dmsetup info -c --noheadings -o name,suspended'),
     read: (lines) =>
       lines.flatMap((line) => /^(.*):Suspended$/.exec(line)?.[1]?.concat(' is suspended') ?? []),
   },
   drbd: {
-    command: '[ ! -d /sys/module/drbd ] || drbdsetup events2 --now',
+    command: ifInKernel('drbd', 'drbd_worker', 'drbdsetup events2 --now'),
     read: (lines) => lines.flatMap(drbdProblemOf),
   },
 };
 
+function ifInKernel(module: string, symbol: string, command: string): string {
+  return `${script('in-kernel.sh')}\nif in_kernel ${module} ${symbol}; then ${command}; fi`;
+}
+
+function changedFilesQuery(since: FilesSince): string {
+  if (since === undefined) return fail('the clock of the healthy machine could not be read');
+  return since === 'now' ? 'true' : `find /etc /usr/local -xdev ! -type d -newerct @${since}`;
+}
+
+/** The kernel's answers without a route, and for one of the types unreachable, blackhole and prohibit. */
+const noRoute = ['Network is unreachable', 'No route to host', 'Invalid argument', 'Permission denied'];
+
 function routeQuery(address: string): string {
   const quoted = shellQuote(address);
-  return `ip -o route get ${quoted} || echo ${quoted} has no route`;
+  const patterns = noRoute.map((error) => `*'RTNETLINK answers: ${error}'*`).join(' | ');
+  return [
+    `{ said=$(ip -o route get ${quoted} 2>&1 >&3); } 3>&1 || case $said in`,
+    `${patterns}) echo ${quoted} has no route ;;`,
+    '*) echo "$said" >&2; exit 1 ;; esac',
+  ].join('\n');
 }
 
 function unitQuery(state: string): string {
@@ -109,31 +154,35 @@ function linkOf(line: string): string[] {
 /**
  * Returns one line for each rule, after its hook, e.g. `input: tcp dport 2049 drop`. A chain without a hook
  * is named instead, and so is the family of a table that does not filter IPv4:
- * `chain web: tcp dport 80 drop`, `ip6 input: tcp dport 80 drop`.
+ * `chain web: tcp dport 80 drop`, `ip6 input: tcp dport 80 drop`. Legacy iptables keeps its own notation.
  */
 export function firewallRules(lines: readonly string[]): string[] {
   const rules: string[] = [];
   let family = '';
   let chain = '';
+  let legacyFamily = '';
   for (const line of tidied(lines)) {
     const base = /^type \w+ hook (\w+) .*policy (\w+);/.exec(line);
-    if (line.startsWith('table ')) family = /^table (?!ip |inet )(\w+ )/.exec(line)?.[1] ?? '';
+    const legacyPolicy = /^:(\S+) DROP /.exec(line);
+    if (line === 'legacy ip6') legacyFamily = 'ip6 ';
+    else if (legacyPolicy !== null) rules.push(`${legacyFamily}-P ${legacyPolicy[1]} DROP`);
+    else if (line.startsWith('table ')) family = /^table (?!ip |inet )(\w+ )/.exec(line)?.[1] ?? '';
     else if (line.startsWith('flags dormant')) family = 'dormant ';
     else if (line.startsWith('chain ')) chain = `${family}chain ${wordsOf(line)[1]}`;
     else if (line === '}') chain = '';
     else if (base !== null) {
       chain = `${family}${base[1]}`;
       if (base[2] !== 'accept') rules.push(`${chain}: policy ${base[2]}`);
-    } else if (line.startsWith('-A ')) rules.push(line);
+    } else if (line.startsWith('-A ')) rules.push(`${legacyFamily}${line}`);
     else if (chain !== '' && line !== '') rules.push(`${chain}: ${line.replace(/\bcounter /, '')}`);
   }
   return rules;
 }
 
-function listenerOf(line: string): string[] {
+function listenerOf(line: string, unnamed: string): string[] {
   const local = wordsOf(line)[3] ?? '';
   const port = Number(local.slice(local.lastIndexOf(':') + 1));
-  const program = /users:\(\("([^"]+)"/.exec(line)?.[1] ?? 'kernel';
+  const program = /users:\(\("([^"]+)"/.exec(line)?.[1] ?? unnamed;
   return port < firstRandomPort ? [`${local} ${program}`] : [];
 }
 

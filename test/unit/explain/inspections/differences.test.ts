@@ -102,4 +102,11 @@ describe('what differs from the healthy cluster', () => {
     };
     expect(differences(afterMove({ nfs01 }))).to.deep.equal([]);
   });
+
+  it('does not call the parts of the service new if their first server was never inspected', () => {
+    const now = afterMove();
+    const run = inspectedRun({ outages: [now] });
+    delete run.inspections?.healthy?.machines['nfs01'];
+    expect(differencesAt(now, run)).to.deep.equal([]);
+  });
 });

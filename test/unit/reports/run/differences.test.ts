@@ -1,7 +1,8 @@
 import { expect } from 'chai';
+import type { RunRecord } from '../../../../lab/results/record.ts';
 import { differenceLines, inspectionViewsOf } from '../../../../reports/run/differences.ts';
 import { screenOf } from '../../../../reports/shared/terminal-text.ts';
-import { afterMove, inspectedRun, type Changes } from '../../../fixtures/inspected-run.ts';
+import { afterMove, client, inspectedRun, standby, type Changes } from '../../../fixtures/inspected-run.ts';
 
 const title = 'What differs from the healthy cluster, 0:30.000 into the run';
 
@@ -48,8 +49,9 @@ describe('the differences in a report', () => {
       linesFor({ nfs02: { export: undefined, full: undefined }, pacemaker: { failure: undefined } }),
     ).to.deep.equal([
       title,
-      '  cluster  no answer about: failure',
-      '  nfs02    no answer about: export, full',
+      '  cluster  not known: failed actions (no reason was recorded)',
+      '  nfs02    not known: exports, full file systems (no reason',
+      '           was recorded)',
     ]);
   });
 
@@ -58,8 +60,61 @@ describe('the differences in a report', () => {
     expect(views.map(({ isMain }) => isMain)).to.deep.equal([true, false]);
   });
 
-  it('are left out without an inspection of the healthy cluster', () => {
+  const rowsOf = (run: RunRecord): string[] =>
+    inspectionViewsOf(run).flatMap(({ rows }) =>
+      rows.map(({ machine, what, text }) => `${machine} ${what}: ${text}`),
+    );
+
+  it('are not known without an inspection of the healthy cluster', () => {
     const inspections = { healthy: null, outages: [afterMove(changes)] };
-    expect(inspectionViewsOf({ ...inspectedRun({ outages: [] }), inspections })).to.deep.equal([]);
+    expect(rowsOf({ ...inspectedRun({ outages: [] }), inspections })).to.deep.equal([
+      'cluster not known: its healthy state (it was not inspected)',
+    ]);
+  });
+
+  it('give the reason for what is not known, now or of the healthy cluster', () => {
+    const outage = afterMove({ sv01: { firewall: undefined } });
+    delete outage.machines['nfs01'];
+    const unreachable = Object.fromEntries(
+      Object.keys(standby(21)).map((topic) => [topic, 'it was out of reach']),
+    );
+    const machines = { sv01: { firewall: 'Operation not permitted' }, nfs01: unreachable };
+    const notKnown = { machines, scheduler: 'no answer within 30 s' };
+    const run = inspectedRun({
+      healthy: { nfs02: { hosts: undefined } },
+      outages: [{ ...outage, notKnown }],
+    });
+    Object.assign(run.inspections?.healthy ?? {}, {
+      notKnown: { machines: { nfs02: { hosts: 'cat: not found' } } },
+    });
+    expect(rowsOf(run)).to.deep.equal([
+      'sv01 not known: firewall rules (Operation not permitted)',
+      'nfs01 not known: its state (it was out of reach)',
+      'nfs02 not known: /etc/hosts before the fault (cat: not found)',
+      "cluster not known: what Pacemaker's scheduler would do (no answer within 30 s)",
+    ]);
+  });
+
+  it('leave out a server that lab knew to be down', () => {
+    const outage = { ...afterMove(), notKnown: { machines: {} } };
+    delete outage.machines['nfs01'];
+    expect(rowsOf(inspectedRun({ outages: [outage] }))).to.deep.equal([]);
+  });
+
+  it('name the servers that an older record has never inspected', () => {
+    const run = inspectedRun({ outages: [] });
+    const inspection = { machines: { sv01: client } };
+    const inspections = { healthy: inspection, outages: [{ ...inspection, atMs: 30_000, proofs: [] }] };
+    expect(rowsOf({ ...run, inspections })).to.deep.equal([
+      "cluster not known: Pacemaker's view (no reason was recorded)",
+      'nfs01 not known: its state (no reason was recorded)',
+      'nfs02 not known: its state (no reason was recorded)',
+    ]);
+  });
+
+  it('say that something is not known, even if its row does not fit', () => {
+    expect(linesFor({ ...changes, sv01: { route: undefined } }, 2).at(-1)).to.equal(
+      '  lab explain has 3 more, including what is not known',
+    );
   });
 });

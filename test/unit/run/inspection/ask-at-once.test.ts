@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect } from 'chai';
 import type { Topic } from '../../../../lab/results/cluster/inspection.ts';
-import { ask, type InspectedMachine } from '../../../../lab/run/inspection/inspect-machines.ts';
+import { ask } from '../../../../lab/run/inspection/inspect-machines.ts';
+import type { InspectedMachine } from '../../../../lab/run/inspection/replies.ts';
 import { serverQuestions } from '../../../../lab/run/inspection/questions.ts';
 import { guestProgram } from '../../../../lab/util/programs/guest-program.ts';
 import { readOrEmpty } from '../../../../lab/util/files/files.ts';
@@ -25,11 +26,12 @@ const thisHost: InspectedMachine = {
   },
 };
 
-function answersTo(commands: Partial<Record<Topic, string>>, seconds = 25) {
+async function repliesTo(commands: Partial<Record<Topic, string>>, seconds = 25) {
   const questions = Object.entries(commands).map(
     ([topic, command]) => [topic, { command, read: (lines: readonly string[]) => [...lines] }] as const,
   );
-  return ask(thisHost, Object.fromEntries(questions), signal, seconds);
+  const { answers, reasons } = await ask(thisHost, Object.fromEntries(questions), signal, seconds);
+  return { ...answers, ...reasons };
 }
 
 const until = (what: string, test: () => boolean): Promise<unknown> =>
@@ -62,16 +64,26 @@ if (existsSync('/proc/self/stat'))
         route: 'echo "$LC_ALL"; echo noise >&2; cat',
         link: 'true',
       };
-      expect(await answersTo(commands)).to.deep.equal({
+      expect(await repliesTo(commands)).to.deep.equal({
         hosts: ['== route', "  it's", 'last'],
         route: ['C'],
         link: [],
       });
     });
 
-    it('gives no answer for a missing program, or for a command that fails halfway', async () => {
+    it('gives the reason for a missing program, or for a command that fails halfway', async () => {
       const commands = { export: 'no-such-program -s', unit: 'echo ssh.service; exit 1', link: 'echo up' };
-      expect(await answersTo(commands)).to.deep.equal({ link: ['up'] });
+      const { export: missing, ...others } = await repliesTo(commands);
+      expect(missing).to.match(/^no-such-program: .*not found$/);
+      expect(others).to.deep.equal({ unit: 'the command ended with status 1', link: ['up'] });
+    });
+
+    it('is not blocked by a flood of complaints, and keeps no password of them', async () => {
+      const commands = { link: 'seq 100000 >&2; echo up', mount: 'echo bad password=hunter2 >&2; exit 1' };
+      expect(await repliesTo(commands)).to.deep.equal({
+        link: ['up'],
+        mount: 'bad password=replaced-by-lab',
+      });
     });
 
     it('passes on a large answer, and gives none that would be cut off', async () => {
@@ -80,7 +92,11 @@ if (existsSync('/proc/self/stat'))
         route: 'yes',
         firewall: 'seq 1001',
       };
-      expect(await answersTo(commands)).to.deep.equal({ hosts: ['127.0.0.1 localhost', 'last'] });
+      expect(await repliesTo(commands)).to.deep.equal({
+        hosts: ['127.0.0.1 localhost', 'last'],
+        route: 'the answer is longer than 256 KiB',
+        firewall: 'the answer has more than 1000 lines',
+      });
     });
 
     it('answers although other commands hang, and leaves nothing running', async () => {
@@ -90,7 +106,11 @@ if (existsSync('/proc/self/stat'))
         full: `exec >&-; ${silent.start}; wait`,
         link: `${finished.start}; echo up`,
       };
-      expect(await answersTo(commands, 8)).to.deep.equal({ link: ['up'] });
+      expect(await repliesTo(commands, 8)).to.deep.equal({
+        link: ['up'],
+        address: 'no answer within 8 s',
+        full: 'no answer within 8 s',
+      });
       const pids = await Promise.all([hanging, silent, finished].map(({ pid }) => pid()));
       await until('the commands to end', () => pids.every(hasEnded));
     });
@@ -108,7 +128,7 @@ if (existsSync('/proc/self/stat'))
     it('gets an answer about the mounts, even if there is no disk among them', async () => {
       const { mount } = serverQuestions;
       const devices = readFileSync('/proc/mounts', 'utf8').match(/^\/dev\/\S+/gm) ?? [];
-      const answers = await ask(thisHost, { ...(mount && { mount }) }, signal, 25);
+      const { answers } = await ask(thisHost, { ...(mount && { mount }) }, signal, 25);
       expect([...new Set(answers.mount?.map((line) => line.split(' ')[0]) ?? ['no answer'])]).to.deep.equal([
         ...new Set(devices),
       ]);

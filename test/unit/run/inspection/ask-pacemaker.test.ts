@@ -33,7 +33,7 @@ describe("Pacemaker's view", () => {
       transient: pairs('transient_attributes', { 'master-drbd': '10000', '#feature-set': '3', pingd: '0' }),
       constraints: ban('cli-ban') + ban('drbd-fence-by-handler-r0'),
     });
-    expect((await viewOf({ cib }))?.answers.cib).to.deep.equal([
+    expect((await viewOf({ cib })).answers.cib).to.deep.equal([
       'location cli-ban rsc=svc node=yew score=-INFINITY',
       'node yew standby=on',
       'node yew pingd=0',
@@ -48,7 +48,7 @@ describe("Pacemaker's view", () => {
       failed('vip', 'operation="monitor" interval="0" rc-code="0"'),
       failed('drbd', 'operation="monitor" interval="29000" rc-code="0"'),
     ].join('');
-    expect((await viewOf({ cib: cibWith({ history }) }))?.answers.failure).to.deep.equal([
+    expect((await viewOf({ cib: cibWith({ history }) })).answers.failure).to.deep.equal([
       'start of fs on yew: No "ext4" found',
       'monitor of drbd on yew',
     ]);
@@ -58,7 +58,7 @@ describe("Pacemaker's view", () => {
     const fenceEvents = ['failed', 'failed', 'success', 'pending']
       .map((status) => `<fence_event action="reboot" target="ash" status="${status}"/>`)
       .join('');
-    expect((await viewOf({ cib: cibWith({}), fenceEvents }))?.answers.fencing).to.deep.equal([
+    expect((await viewOf({ cib: cibWith({}), fenceEvents })).answers.fencing).to.deep.equal([
       'reboot of ash: failed',
       'reboot of ash: pending',
     ]);
@@ -67,14 +67,19 @@ describe("Pacemaker's view", () => {
   it('keeps the CIB if the fencer and the scheduler hang', async () => {
     expect(await viewOf({ cib: cibWith({}), fenceEvents: null, starts: () => undefined })).to.deep.equal({
       answers: { cib: serviceLines, failure: [] },
+      reasons: { fencing: 'no answer within 30 s' },
       proofs: [],
+      whyNoProof: 'no answer within 30 s',
     });
   });
 
   it('comes from the first server that answers', async () => {
-    const broken = [{ cib: undefined }, { cib: '' }, { cib: 'Signon to CIB failed' }];
-    expect(await viewOf(...broken)).to.equal(undefined);
-    expect((await viewOf(...broken, { cib: cibWith({}) }))?.answers.cib).to.deep.equal(serviceLines);
+    const broken = [{ cib: undefined }, { cib: '' }, { cib: cibWith({}).replace(/<constraints>.*/s, '') }];
+    const { answers, reasons } = await viewOf(...broken);
+    const incomplete = 'yew: the answer of cibadmin is incomplete, or is not XML';
+    expect(answers).to.deep.equal({});
+    expect(reasons.cib).to.equal(`yew: no answer within 30 s; ${incomplete}; ${incomplete}`);
+    expect((await viewOf(...broken, { cib: cibWith({}) })).answers.cib).to.deep.equal(serviceLines);
   });
 
   it('has no secrets, not even in exit reasons and proofs', async () => {
@@ -96,15 +101,15 @@ describe("Pacemaker's view", () => {
     const view = await viewOf({ cib, starts: (xml) => !xml.includes('target_last_failure') });
     const reason = 'Bad CHAP replaced-by-lab or --password replaced-by-lab';
     expect(JSON.stringify(view)).not.to.include('KEY');
-    expect(view?.answers.cib).to.include.members([
+    expect(view.answers.cib).to.include.members([
       'bmc pcmk_host_list=ash',
       'target incoming_password=replaced-by-lab',
     ]);
-    expect(view?.answers.failure).to.deep.equal([
+    expect(view.answers.failure).to.deep.equal([
       'start of bmc on yew: replaced-by-lab cannot log in',
       `start of target on yew: ${reason}`,
     ]);
-    expect(view?.proofs.map(({ without }) => without[0]?.value)).to.deep.equal([reason]);
+    expect(view.proofs.map(({ without }) => without[0]?.value)).to.deep.equal([reason]);
   });
 });
 
@@ -115,7 +120,7 @@ describe("the scheduler's proof", () => {
     (cib: string) =>
       texts.every((text) => !cib.includes(text));
   const blamed = async (parts: CibParts, starts: NonNullable<Script['starts']>) =>
-    (await viewOf({ cib: cibWith(parts), starts }))?.proofs.map(({ without }) =>
+    (await viewOf({ cib: cibWith(parts), starts })).proofs.map(({ without }) =>
       without.map(({ name }) => name),
     );
   const colocation = '<rsc_colocation id="with-ping" rsc="svc" with-rsc="ping" score="INFINITY"/>';
@@ -141,7 +146,7 @@ describe("the scheduler's proof", () => {
   ];
   for (const [texts, suspect] of culprits)
     it(`finds the ${suspect.kind} among innocent suspects`, async () => {
-      expect((await viewOf({ cib: cibWith(everything), starts: unless(...texts) }))?.proofs).to.deep.equal([
+      expect((await viewOf({ cib: cibWith(everything), starts: unless(...texts) })).proofs).to.deep.equal([
         {
           address: serviceAddress,
           service: 'svc',
@@ -189,6 +194,6 @@ describe("the scheduler's proof", () => {
 
   it('is not sought for an address that no resource provides', async () => {
     const server = scriptedServer({ cib: cibWith(everything), starts: unless('cli-ban') });
-    expect((await askPacemaker([server], ['192.0.2.5'], signal))?.proofs).to.deep.equal([]);
+    expect((await askPacemaker([server], ['192.0.2.5'], signal)).proofs).to.deep.equal([]);
   });
 });

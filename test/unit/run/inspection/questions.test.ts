@@ -1,13 +1,18 @@
 import { expect } from 'chai';
 import type { Topic } from '../../../../lab/results/cluster/inspection.ts';
-import { inspectMachines, type InspectedMachine } from '../../../../lab/run/inspection/inspect-machines.ts';
-import { TimeoutError } from '../../../../lab/util/errors.ts';
+import { ask, questionsFor } from '../../../../lab/run/inspection/inspect-machines.ts';
+import type { InspectedMachine } from '../../../../lab/run/inspection/replies.ts';
 
 const { signal } = new AbortController();
 
 function printing(name: string, topic: Topic, output: string): InspectedMachine {
-  const stdout = `== ${topic}\n${output.replace(/^/gm, ' ')}\n`;
+  const stdout = `== ${topic}\n${output.replace(/^/gm, ' ')}\n== end\n`;
   return { name, exec: () => Promise.resolve({ stdout, stderr: '', status: 0 }) };
+}
+
+async function answersOf(machine: InspectedMachine) {
+  const questions = questionsFor({ machine, isServer: true, peers: ['192.0.2.70'], filesSince: 'now' });
+  return (await ask(machine, questions, signal)).answers;
 }
 
 const examples: [Topic, output: string, kept: string[]][] = [
@@ -112,14 +117,13 @@ exists -`,
 describe('the answers of a machine', () => {
   for (const [topic, output, kept] of examples)
     it(`keep what matters of the topic ${topic}`, async () => {
-      const target = { machine: printing('ash', topic, output), isServer: true, peers: [] };
-      expect(await inspectMachines([target], signal)).to.deep.equal({ ash: { [topic]: kept } });
+      expect(await answersOf(printing('ash', topic, output))).to.deep.equal({ [topic]: kept });
     });
 
   it('have no passwords', async () => {
     const machine = printing('ash', 'mount', '/dev/sda /mnt fuseblk rw,password=hunter2,uid=0 0 0');
-    expect(await inspectMachines([{ machine, isServer: true, peers: [] }], signal)).to.deep.equal({
-      ash: { mount: ['/dev/sda /mnt fuseblk rw,password=replaced-by-lab,uid=0'] },
+    expect(await answersOf(machine)).to.deep.equal({
+      mount: ['/dev/sda /mnt fuseblk rw,password=replaced-by-lab,uid=0'],
     });
   });
 
@@ -129,17 +133,13 @@ describe('the answers of a machine', () => {
       columns.push(...(command.match(/\bps [^&']*[^&' ]/g) ?? []));
       return Promise.resolve({ stdout: '', stderr: '', status: 0 });
     };
-    await inspectMachines([{ machine: { name: 'ash', exec }, isServer: true, peers: [] }], signal);
+    await answersOf({ name: 'ash', exec });
     expect([...new Set(columns)]).to.deep.equal(['ps -e -o state=,pid=,wchan:32=,comm=']);
   });
 
-  it('are kept although another machine does not answer', async () => {
-    const silent = { name: 'yew', exec: () => Promise.reject(new TimeoutError('yew', 25_000, '')) };
-    const targets = [silent, printing('ash', 'hosts', '')].map((machine) => ({
-      machine,
-      isServer: false,
-      peers: [],
-    }));
-    expect(await inspectMachines(targets, signal)).to.deep.equal({ ash: { hosts: [] } });
+  it('differ if two long lines differ in the middle', async () => {
+    const lines = ['a', 'b'].map((name) => `192.0.2.1 ${'x'.repeat(400)} ${name} ${'y'.repeat(400)}`);
+    const { hosts = [] } = await answersOf(printing('ash', 'hosts', lines.join('\n')));
+    expect(hosts.map(({ length }) => length)).to.deep.equal([300, 300]);
   });
 });
