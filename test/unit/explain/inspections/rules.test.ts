@@ -243,6 +243,11 @@ describe('the rule changed-export', () => {
       ['an export whose file system is missing', { nfs02: { export: [], mount: [rootMount] } }, stale],
       ['exports that got no answer', { nfs02: { export: undefined } }, stale],
       ['a missing export if the mounts got no answer', { nfs02: { export: [], mount: undefined } }, stale],
+      [
+        'a missing export if the healthy mounts got no answer',
+        { nfs02: { export: [], mount: [rootMount] } },
+        { ...stale, healthy: { nfs01: { mount: undefined } } },
+      ],
     ],
   );
 });
