@@ -17,7 +17,9 @@ export function parseXml(xml: string): Element | undefined {
     attributeNamePrefix: '',
     htmlEntities: true,
   });
-  return unlessThrows(() => (parser.parse(xml, true) as Parsed[]).flatMap(elementOf)[0]);
+  const root = unlessThrows(() => (parser.parse(xml) as Parsed[]).flatMap(elementOf)[0]);
+  // The parser closes whatever is still open at the end.
+  return root !== undefined && xml.includes(`</${root.tag}>`) ? root : undefined;
 }
 
 function elementOf({ ':@': attributes = {}, ...named }: Parsed): Element[] {
