@@ -1,5 +1,6 @@
 # .github/workflows/laptops.yml: checks that lab and your lab.yaml work on macOS and Windows.
 # Hosted runners have no VirtualBox, so this starts no machine.
+# If lab comes from Git, npm 12 needs the line allow-git=root in the .npmrc of your repository.
 name: laptops
 on: [pull_request]
 
