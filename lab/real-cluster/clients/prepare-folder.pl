@@ -19,7 +19,8 @@ sub lines_of {
 
 sub can_write {
   my ($flags) = @_;
-  my $sector = 512;
+  # A multiple of both usual sizes of a sector, 512 and 4096 bytes.
+  my $sector = 4096;
   my $buffer = "\n" x (2 * $sector);
   # Perl may share the text with another variable until the first change, and then move it.
   substr $buffer, 0, 1, "\n";
