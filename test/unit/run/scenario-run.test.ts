@@ -424,9 +424,9 @@ describe('a run of a scenario', () => {
 
   describe('whose repair fails', () => {
     const failingRepair = scenario(async ({ window, inject }) => {
-      await window({ name: 'failover', title: 'it', from: 'nfs01', cause: 'node-lost' }, () =>
-        inject(fault, 'nfs01'),
-      );
+      await window({ name: 'failover', title: 'it', from: 'nfs01', cause: 'node-lost' }, async () => {
+        await inject(fault, 'nfs01');
+      });
       throw new CommandError('nfs01', 'repair', 102, '');
     });
     const error = 'nfs01: "repair" ended with status 102';
