@@ -2,7 +2,7 @@ import type { Check } from '../check.ts';
 import { gapsOfRun } from '../results/clients/stalls-outside-windows.ts';
 import { inSeconds } from '../results/figures.ts';
 
-/** Without a limit for a stall, this is what fails a measurement whose outage never ended. */
+/** Fails a measurement whose last outage never ended, however short it was until then. */
 export const clientsResume: Check = {
   name: 'clients-resume',
   judge(record) {
@@ -12,7 +12,7 @@ export const clientsResume: Check = {
     const clauses = blocked.map(({ client, seconds }) => `${client} after ${inSeconds(1000 * seconds)}`);
     return {
       verdict: 'fail',
-      message: `the measurement ended while clients were blocked: ${clauses.join(', ')}`,
+      message: `the measurement ended before clients had recovered: ${clauses.join(', ')}`,
     };
   },
 };

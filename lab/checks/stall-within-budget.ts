@@ -1,6 +1,7 @@
 import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import type { RunRecord, Window } from '../results/record.ts';
 import {
+  gapsOfRun,
   limitOutsideWindows,
   stallsOutside,
   type OutsideStall,
@@ -31,8 +32,17 @@ function judgeOutside(stall: OutsideStall, record: RunRecord): Judgement {
   };
 }
 
+/** Before version 15, the windows of a measurement had only the parts of a stall with brief successes. */
+function onAndOffStalls({ startMs, endMs, stallSeconds }: Window, record: RunRecord): Window['stalls'] {
+  if (record.measurement === undefined) return [];
+  return gapsOfRun(record).filter(
+    (gap) => !gap.open && gap.endMs > startMs && gap.endMs <= endMs && gap.seconds > (stallSeconds ?? 0),
+  );
+}
+
 function judgeWindow(window: Window, record: RunRecord, outside: readonly OutsideStall[]): Judgement[] {
-  const { name, stalls, budget, without: excludedClient } = window;
+  const { name, budget, without: excludedClient } = window;
+  const stalls = [...window.stalls, ...onAndOffStalls(window, record)];
   const budgetText = ({ budget: own = budget }: Window['stalls'][number]): string =>
     `the budget of ${seconds(own.seconds)}`;
   const silent = record.clients

@@ -222,7 +222,7 @@ function endInWords(
   const server = before(stall, endMs + 1, { kind: 'service-holder' })?.node;
   const where = server === undefined || service !== undefined ? '' : `, to ${server}`;
   const next = clientGaps.find(
-    (each) => each.startMs > startMs && each.startMs < endMs + shortestMs && !each.open,
+    (each) => each.startMs >= endMs && each.startMs < endMs + shortestMs && !each.open,
   );
   if (next !== undefined)
     return `the clients write briefly${where}, and then wait for another ${next.seconds.toFixed(1)} s`;

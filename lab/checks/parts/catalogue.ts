@@ -176,9 +176,9 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   },
   'clients-resume': {
     question: 'Did the clients of a real cluster work again at the end?',
-    failsIf: 'a client is still blocked when the measurement ends',
+    failsIf: 'a client is still blocked, or works only on and off, when the measurement ends',
     unknownIf: 'no client was measured',
-    judges: `${measurements} without \`--max-stall\``,
+    judges: measurements,
   },
   'clients-followed': {
     question: 'Does lab know what every client of a real cluster saw?',

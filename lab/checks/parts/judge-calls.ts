@@ -5,6 +5,8 @@ import {
   type Application,
   type FailedCall,
 } from '../../results/clients/applications.ts';
+import { onAndOffPeriods, operationsOf } from '../../results/clients/recovery.ts';
+import { inSeconds } from '../../results/figures.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { count, counted } from '../../util/text/counted.ts';
 
@@ -17,7 +19,7 @@ type Failure = FailedCall & { client: string };
 export function judgeCalls(
   who: string,
   applications: readonly Application[],
-  { windows }: RunRecord,
+  record: RunRecord,
   { mayFail, problems, extraFacts }: { mayFail: boolean; problems: Judgement[]; extraFacts: string[] },
 ): Judgement {
   const [worst] = applications.toSorted((a, b) => longestGapMs(b) - longestGapMs(a));
@@ -28,10 +30,11 @@ export function judgeCalls(
   const parts: Judgement[] = [];
   if (flood) parts.push({ verdict: 'unknown', message: `${who} could not be measured: ${quoted(flood)}` });
   parts.push(...judgeRecovery(who, applications));
+  if (mayFail) parts.push(...applications.flatMap((each) => judgeOnAndOff(who, each, record)));
   parts.push(...judgeFailures(who, applications, mayFail));
   if (flood === undefined) {
     const subject = parts.length === 0 ? who : 'it';
-    parts.push(judgeStall(subject, worst, applications, maxStallIn({ windows }) ?? Infinity));
+    parts.push(judgeStall(subject, worst, applications, maxStallIn(record) ?? Infinity));
   }
   const judgements = [...problems, ...parts];
   const messages = [...judgements.map(({ message }) => message), ...extraFacts];
@@ -66,6 +69,33 @@ function judgeRecovery(who: string, applications: readonly Application[]): Judge
       const lastCall = unfinished ? `: call ${unfinished.call} ${callInWords(unfinished)}` : '';
       return { verdict: 'fail', message: `${who} did not recover on ${client}${lastCall}` };
     });
+}
+
+/** Nobody waits until the user's client keeps working, so two interruptions at the end prove nothing. */
+const fewestInterruptions = 3;
+
+/**
+ * On a real cluster, calls that may fail must not keep failing. That does not hold for a client that failed
+ * before the fault, too.
+ */
+function judgeOnAndOff(who: string, { client, samples }: Application, record: RunRecord): Judgement[] {
+  const calls = operationsOf(samples);
+  const beganMs = record.windows[0]?.startMs ?? Infinity;
+  const failedBefore = calls.some(({ error, endMs }) => error !== null && endMs < beganMs);
+  if (record.measurement === undefined || failedBefore) return [];
+  const limitSeconds = maxStallIn(record) ?? Infinity;
+  const periods = onAndOffPeriods(calls, samples.intervalMs).filter(({ hasFailures }) => hasFailures);
+  return periods.flatMap(({ startMs, endMs, interruptions }): Judgement[] => {
+    const finding = `${who} worked only on and off on ${client}`;
+    if (endMs === Infinity && interruptions >= fewestInterruptions)
+      return [{ verdict: 'fail', message: `${finding} until the end` }];
+    const lastMs = endMs === Infinity ? (calls.findLast(({ error }) => error !== null)?.endMs ?? 0) : endMs;
+    const lengthMs = lastMs - startMs - samples.intervalMs;
+    if (lengthMs <= 1000 * limitSeconds) return [];
+    return [
+      { verdict: 'fail', message: `${finding} for ${inSeconds(lengthMs)} (the limit is ${limitSeconds} s)` },
+    ];
+  });
 }
 
 function judgeFailures(who: string, applications: readonly Application[], mayFail: boolean): Judgement[] {

@@ -12,7 +12,8 @@ import { stallWithinBudget } from '../stall-within-budget.ts';
 export function measurementChecks(record: RunRecord): Check[] {
   return [
     failoverSeen,
-    maxStallIn(record) === undefined ? clientsResume : stallWithinBudget,
+    ...(maxStallIn(record) === undefined ? [] : [stallWithinBudget]),
+    clientsResume,
     // A server that lab cannot reach may be active unseen, so this check could never pass.
     ...(overlapsOf(record.tenures).length > 0 ? [neverTwoActive] : []),
     clientsFollowed,

@@ -1,4 +1,5 @@
 import type { WriterData } from '../../probe.ts';
+import { withoutBriefSuccesses } from '../../results/clients/recovery.ts';
 import { longestStall } from '../../results/clients/stall.ts';
 import { toleratedSeconds } from '../../results/clients/stalls-outside-windows.ts';
 import type { Period } from '../../results/events/timeline.ts';
@@ -15,8 +16,10 @@ const maxWindows = 6;
 /** A writer that has been silent for this long, beyond its interval, is blocked. */
 const blockedMs = 1000;
 
-const acknowledgedMsOf = ({ samples }: WriterData): number[] =>
-  samples.filter(({ error }) => error === null).map(({ endMs }) => endMs);
+const acknowledgedMsOf = ({ samples, intervalMs }: WriterData): number[] =>
+  withoutBriefSuccesses(samples, intervalMs)
+    .filter(({ error }) => error === null)
+    .map(({ endMs }) => endMs);
 
 /**
  * Returns the time that was measured. It ends before the last writes, so that one in flight is not taken for
@@ -95,7 +98,10 @@ function measuredStalls(
   { startMs, endMs }: Period,
 ): Pick<Window, 'startMs' | 'endMs' | 'stalls' | 'worst' | 'stallSeconds'> {
   const stalls = data.flatMap(({ client, samples, intervalMs }) => {
-    const stall = longestStall(samples, intervalMs, { fromMs: startMs, toMs: endMs });
+    const stall = longestStall(withoutBriefSuccesses(samples, intervalMs), intervalMs, {
+      fromMs: startMs,
+      toMs: endMs,
+    });
     return stall === undefined ? [] : roundedStall({ client, ...stall });
   });
   const worst = highest(stalls, ({ seconds }) => seconds);

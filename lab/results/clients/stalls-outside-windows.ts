@@ -1,4 +1,5 @@
 import { maxStallIn, type ClientResult, type RunRecord } from '../record.ts';
+import { operationsOf, withoutBriefSuccesses } from './recovery.ts';
 import type { Stall } from './stall.ts';
 
 /** A time in which a client got no acknowledgement. */
@@ -55,7 +56,7 @@ export function stallsOutside(record: RunRecord): OutsideStall[] {
  * sample. Its gap is taken to last until the last window ends, or for as long as other clients kept writing.
  * If that window did not see the write hang, the gap lasts until lab stopped waiting for it.
  */
-export function gapsOfRun({ clients, windows, events }: RunRecord): Gap[] {
+export function gapsOfRun({ clients, windows, events, measurement }: RunRecord): Gap[] {
   const { endMs = 0, without: excludedClient, stalls = [] } = windows.at(-1) ?? {};
   const unmeasuredHangs = events.filter(
     ({ kind, node }) => kind === 'write-hangs' && !stalls.some(({ client, open }) => open && client === node),
@@ -70,8 +71,19 @@ export function gapsOfRun({ clients, windows, events }: RunRecord): Gap[] {
     const hungUntilMs = unmeasuredHangs.find(({ node }) => node === client)?.atMs;
     const knownUntilMs = hungUntilMs ?? (stoppedEarly ? lastWriteMs : 0);
     const untilMs = client === excludedClient ? endMs : Math.max(endMs, knownUntilMs);
-    return gapsOf(each, fromMs, untilMs).map((gap) => ({ ...gap, client, service }));
+    return gapsOf(measurement === undefined ? each : untilRecovery(each), fromMs, untilMs).map((gap) => ({
+      ...gap,
+      client,
+      service,
+    }));
   });
+}
+
+/** On a real cluster, an acknowledgement ends a stall only if the client then keeps working. */
+function untilRecovery(client: ClientResult): ClientResult {
+  const { samples } = client;
+  const operations = withoutBriefSuccesses(operationsOf(samples), samples.intervalMs);
+  return { ...client, samples: { ...samples, error: operations.map(({ error }) => error) } };
 }
 
 /**
