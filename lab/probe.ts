@@ -25,6 +25,8 @@ export interface WriterData {
    * number of the first operation. Absent if the writer was never restarted.
    */
   restarts?: readonly { atMs: number; sequence: number }[];
+  /** The HTTP statuses of the first answers, if later answers were compared with them. */
+  healthyStatuses?: readonly number[];
   /** Set if the last operation never returned: the time at which lab stopped waiting for it. */
   abandonedMs?: number;
 }

@@ -58,7 +58,13 @@ export const measurementSound: Check = {
       ...(record.measurement === undefined ? [judgeHost(record)] : []),
       ...judgeLoad(record, firstFaultMs),
       judgeClocks(record),
-      ...record.clients.map((client) => judgeSchedule(client, started?.atMs ?? 0, firstFaultMs)),
+      ...record.clients.map((client) =>
+        judgeSchedule(
+          record.measurement === undefined ? client : withSkippedWrites(client),
+          started?.atMs ?? 0,
+          firstFaultMs,
+        ),
+      ),
     ]);
   },
 };
@@ -165,6 +171,18 @@ function judgeClocks({ clocks, clients, measurement }: RunRecord): Judgement {
         message: `the clock of ${worst.node} is only known to ±${worst.uncertaintyMs.toFixed(1)} ms (limit: ${limitMs} ms)`,
       }
     : { verdict: 'pass', message: `all clocks are known to ±${worst.uncertaintyMs.toFixed(1)} ms or better` };
+}
+
+/**
+ * A writer on a real cluster skips the writes that it has missed, so it never falls behind. It is too slow if
+ * a write starts more than an interval after the one before.
+ */
+function withSkippedWrites(client: ClientResult): ClientResult {
+  const { samples } = client;
+  const dueMs = samples.dueMs.map((due, n) =>
+    Math.min(due, (samples.startMs[n - 1] ?? due) + samples.intervalMs),
+  );
+  return { ...client, samples: { ...samples, dueMs } };
 }
 
 function judgeSchedule({ name, samples }: ClientResult, fromMs: number, toMs: number): Judgement {

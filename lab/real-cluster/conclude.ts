@@ -1,4 +1,5 @@
 import type { WriterData } from '../probe.ts';
+import { flappingMs, hasRecovered } from '../results/clients/recovery.ts';
 import type { RunRecord } from '../results/record.ts';
 import type { Journal } from '../run/journal.ts';
 import type { Applications } from '../run/writers/applications.ts';
@@ -12,7 +13,7 @@ import { readBack } from './clients/read-back.ts';
 import { intervalMsOf } from './clients/workloads.ts';
 import type { ClientStatus, MeasureRequest } from './request.ts';
 import type { ServerWatch } from './servers/watch-servers.ts';
-import { statusOf, type WorkingClient } from './watch-clients.ts';
+import { lastInterruptedMs, statusOf, type WorkingClient } from './watch-clients.ts';
 
 /** Everything that runs during a measurement. */
 export interface Running {
@@ -37,7 +38,7 @@ export interface Conclusion extends Pick<RunRecord, 'locks'> {
   calls: NonNullable<RunRecord['applications']>;
 }
 
-/** How long lab waits for clients that are blocked when the measurement ends. */
+/** How long lab waits for clients that are blocked when the measurement ends. They must then keep working. */
 const lastWritesMs = 15_000;
 /** The timeout of each step of the lock test. It must exceed the grace period of NFS, 90 s by default. */
 const lockAnswerMs = 120_000;
@@ -57,19 +58,27 @@ export async function conclude(
     clients
       .map((each) => statusOf(each, intervalMsOf(settings), journal.nowMs()))
       .flatMap(({ name, state }) => (state === wanted ? name : []));
-  const untilNone = async (state: ClientStatus['state'], what: string, timeoutMs: number): Promise<void> => {
-    const names = inState(state);
+  const untilNone = async (title: string, awaited: () => string[], timeoutMs: number): Promise<void> => {
+    const names = awaited();
     if (names.length === 0) return;
     const poll = (): PollResult<true> =>
-      inState(state).length === 0 ? { done: true, value: true } : { done: false, state };
-    await progress.step(`wait for ${what} ${names.join(', ')}`, () =>
-      waitFor(what, poll, { timeoutMs, everyMs: 100, signal: skip }).catch(ignoring(LabError)),
+      awaited().length === 0 ? { done: true, value: true } : { done: false, state: '' };
+    await progress.step(`${title} ${names.join(', ')}`, () =>
+      waitFor(title, poll, { timeoutMs, everyMs: 100, signal: skip }).catch(ignoring(LabError)),
     );
   };
   const stopGivingUp = giveUpWhenSkipped(clients, skip);
   try {
-    await untilNone('unreachable', 'the connection to', 1000 * offlineSeconds);
-    await untilNone('blocked', 'the last write of', lastWritesMs);
+    await untilNone('wait for the connection to', () => inState('unreachable'), 1000 * offlineSeconds);
+    const giveUpMs = journal.nowMs() + lastWritesMs;
+    await untilNone(
+      inState('blocked').length > 0 ? 'wait for the last write of' : 'confirm the recovery of',
+      () =>
+        clients
+          .filter((each) => mayRecover(each, journal.nowMs(), giveUpMs))
+          .map(({ client }) => client.name),
+      lastWritesMs + 2 * flappingMs(intervalMsOf(settings)),
+    );
     await servers.endInspections();
     const isBlocked = inState('blocked').length > 0;
     if (applications.writers.length > 0)
@@ -92,6 +101,14 @@ export async function conclude(
   } finally {
     stopGivingUp();
   }
+}
+
+/** Returns true if a client has yet to show that it keeps working, and was not interrupted after `giveUpMs`. */
+function mayRecover(working: WorkingClient, nowMs: number, giveUpMs: number): boolean {
+  const { recovery } = working.writer;
+  const { state } = statusOf(working, recovery.intervalMs, nowMs);
+  if (state === 'lost' || lastInterruptedMs(working, nowMs) > giveUpMs) return false;
+  return state === 'blocked' || !hasRecovered(recovery);
 }
 
 /** Once the operator has skipped the rest, nothing may wait for a client that does not answer. */

@@ -25,6 +25,9 @@ export interface AddressTarget extends AnyTarget {
   port: number;
 }
 
+/** A connection or a request that takes longer than this has failed. The clients of a twin wait as long. */
+export const requestTimeoutMs = 2000;
+
 export interface Server {
   name: string;
   destination: string;

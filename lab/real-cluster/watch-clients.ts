@@ -1,10 +1,10 @@
-import type { RunningWriter } from '../probe.ts';
+import { flappingMs, unendedTrouble } from '../results/clients/recovery.ts';
 import type { Period } from '../results/events/timeline.ts';
 import type { EndReason } from '../results/measurement.ts';
 import type { Journal } from '../run/journal.ts';
 import { pause } from '../util/time/wait.ts';
 import type { Client } from './clients/prepare-client.ts';
-import { intervalMsOf } from './clients/workloads.ts';
+import { intervalMsOf, type FollowedWriter } from './clients/workloads.ts';
 import type { RunningFaultCommand } from './fault-command.ts';
 import type { ClientStatus, MeasureRequest, Operator } from './request.ts';
 import type { ServerWatch } from './servers/watch-servers.ts';
@@ -13,7 +13,7 @@ import { reasonToEnd } from './when-to-end.ts';
 /** A client with its running writer. */
 export interface WorkingClient {
   client: Client;
-  writer: RunningWriter;
+  writer: FollowedWriter;
 }
 
 export interface Watch {
@@ -32,16 +32,34 @@ const checkEveryMs = 100;
 const blockedAfterMs = 1000;
 const forgetLinesEveryMs = 30_000;
 
+/** A client that works only on and off counts as blocked, until it has recovered. */
 export function statusOf({ client, writer }: WorkingClient, intervalMs: number, nowMs: number): ClientStatus {
   const { name, keeper, folder } = client;
-  const blockedMs = nowMs - (writer.lastAcknowledgedMs ?? 0) - intervalMs;
+  const overdueMs = nowMs - (writer.lastAcknowledgedMs ?? 0) - intervalMs;
+  const isOverdue = overdueMs >= blockedAfterMs;
+  const onAndOff = unendedTrouble(writer.recovery);
+  const untilMs = isOverdue || onAndOff === undefined ? nowMs : onRunClock(onAndOff.endMs, writer);
+  const blockedMs =
+    onAndOff === undefined ? overdueMs : untilMs - onRunClock(onAndOff.startMs, writer) - intervalMs;
   const common = { name, blockedMs, acknowledged: writer.acknowledged, onlyConnects: folder === undefined };
   if (keeper.whyLost !== undefined || writer.ended) return { ...common, state: 'lost' };
   if (blockedMs < blockedAfterMs) return { ...common, state: 'working' };
-  if (!keeper.isAnswering) return { ...common, state: 'unreachable' };
+  if (isOverdue && !keeper.isAnswering) return { ...common, state: 'unreachable' };
   // The writer's lines also stop if the connection breaks. Only a client that has answered since is blocked.
-  const isKnown = blockedMs - keeper.silentMs > blockedAfterMs;
+  const isKnown = onAndOff !== undefined || blockedMs - keeper.silentMs > blockedAfterMs;
   return { ...common, state: isKnown ? 'blocked' : 'working' };
+}
+
+/** Converts a time of the client, roughly: the last acknowledgement is known on both clocks. */
+function onRunClock(clientMs: number, { lastAcknowledgedMs = 0, recovery }: FollowedWriter): number {
+  return lastAcknowledgedMs + clientMs - (recovery.acknowledgedMs ?? 0);
+}
+
+/** Returns when a client's last operation failed or was late, or now if one is overdue; -Infinity if never. */
+export function lastInterruptedMs({ writer }: WorkingClient, nowMs: number): number {
+  const { troubles, intervalMs } = writer.recovery;
+  if (nowMs - (writer.lastAcknowledgedMs ?? 0) - intervalMs >= blockedAfterMs) return nowMs;
+  return onRunClock(troubles.at(-1)?.endMs ?? -Infinity, writer);
 }
 
 /** Shows the clients to the operator until the measurement is over, and returns why it is. */
@@ -64,6 +82,8 @@ export async function watchUntilEnd(watch: Watch): Promise<EndReason> {
       forgottenMs = nowMs;
     }
     const blockedMs = statuses.filter(({ state }) => state === 'blocked').map((each) => each.blockedMs);
+    const followed = clients.filter((_, n) => statuses[n]?.state !== 'lost');
+    const interruptedMs = Math.max(...followed.map((each) => lastInterruptedMs(each, nowMs)));
     const reason = reasonToEnd({
       nowMs,
       beganMs,
@@ -71,6 +91,7 @@ export async function watchUntilEnd(watch: Watch): Promise<EndReason> {
       command,
       blockedSinceMs: blockedMs.length === 0 ? undefined : nowMs - Math.max(...blockedMs),
       lastTroubleMs: troubles.at(-1)?.endMs,
+      steadyFromMs: interruptedMs + flappingMs(intervalMsOf(settings)),
       clusterChangedMs: servers.changedMs,
       maxStallMs: maxStallSeconds === undefined ? undefined : 1000 * maxStallSeconds,
     });

@@ -12,6 +12,8 @@ export interface Situation {
   blockedSinceMs: number | undefined;
   /** When a client was last blocked or out of reach; undefined if none ever was. */
   lastTroubleMs: number | undefined;
+  /** Until this time, one more failed operation could still show that the service flaps. */
+  steadyFromMs: number;
   /** When the cluster last did something, as far as lab sees. */
   clusterChangedMs: number;
   maxStallMs: number | undefined;
@@ -38,7 +40,9 @@ export function reasonToEnd(situation: Situation): EndReason | undefined {
   if (forMs !== undefined || command === undefined) return undefined;
   if (blockedSinceMs !== undefined)
     return nowMs - blockedSinceMs >= Math.max(longestBlockMs, 2 * maxStallMs) ? 'blocked' : undefined;
-  return nowMs >= quietUntilMs(situation, command.endedMs) ? 'quiet' : undefined;
+  return nowMs >= Math.max(situation.steadyFromMs, quietUntilMs(situation, command.endedMs))
+    ? 'quiet'
+    : undefined;
 }
 
 function quietUntilMs(situation: Situation, commandEndedMs: number | undefined): number {

@@ -146,6 +146,8 @@ export const ClientResult = z.strictObject({
   acknowledged: z.int().nonnegative(),
   /** The number of failed writes for each error, e.g. `EIO` or `HTTP503`. */
   errors: z.record(z.string(), z.int().positive()),
+  /** The HTTP statuses with which a real web server answered before the fault. Any other one is an error. */
+  healthyStatuses: z.array(z.int()).optional(),
   /**
    * Acknowledged writes that at least one reader did not find, ignoring replicas that are not UpToDate; null
    * if they could not be read back.

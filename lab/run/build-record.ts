@@ -250,6 +250,7 @@ export function clientResult(
     operations: samples.length,
     acknowledged: writer.ledger.length,
     errors,
+    ...(writer.healthyStatuses && { healthyStatuses: writer.healthyStatuses.toSorted((a, b) => a - b) }),
     ...readBacksOf(writer, texts),
     failing: failingStretches(samples),
     samples: {

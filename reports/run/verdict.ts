@@ -25,6 +25,7 @@ import { sumByName } from '../../lab/util/statistics.ts';
 import { loopSentences, steppedInSentence } from './repair-sentences.ts';
 import { storiesOf } from './story.ts';
 import { harmSentences, sentence, twoActiveSeconds } from './harm-sentences.ts';
+import { healthyStatusSentence, onAndOffSentence } from './client-answers.ts';
 import { loadSentences } from './load.ts';
 import {
   isOverLimit,
@@ -83,6 +84,7 @@ export function verdictSentences(record: RunRecord): string[] {
     takeoverSentence(record),
     neverWroteSentence(record.clients),
     hasFailedWrites ? '' : failedWritesSentence(record.clients),
+    healthyStatusSentence(record),
     unchecked === '' ? noLossSentence(record) : '',
     isFailed ? unchecked : '',
     hasUntestedLocks(record) ? 'File locks were not tested, because NFS is not the main service.' : '',
@@ -95,7 +97,7 @@ export function verdictSentences(record: RunRecord): string[] {
 /** Tells the stalls, the harm and any loop, with the most important first. */
 function resultSentences(record: RunRecord): string[] {
   const check = decidingCheck(record);
-  const stalls = [...stallSentences(record), steppedInSentence(record)];
+  const stalls = [...stallSentences(record), onAndOffSentence(record), steppedInSentence(record)];
   const others = [
     ...harmSentences(record),
     ...incidentSentences(record),

@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
+import { hostHeaderOf, httpRequestProgram } from '../../run/writers/client-program.ts';
 import { HostError, TimeoutError, ignoring, inQuotes } from '../../util/errors.ts';
 import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { printable } from '../../util/text/printable.ts';
-import type { AddressTarget, FolderTarget, Target } from '../targets.ts';
+import { requestTimeoutMs, type AddressTarget, type FolderTarget, type Target } from '../targets.ts';
 import { clientMachine, type ClientMachine } from './client-machine.ts';
 import type { Keeper } from './keeper.ts';
 import { isOnNetwork, mountOf, parseMount, serverAddressOf, type Mount } from './mounts.ts';
@@ -92,11 +93,14 @@ async function tryAddress(
   signal: AbortSignal,
 ): Promise<string> {
   const { host, port, destination = 'this machine' } = target;
-  const command = clientScript('try-address.pl', host, port);
+  const program = guestProgram(new URL('try-address.pl', import.meta.url));
+  const request = target.protocol === 'http' ? [hostHeaderOf(host, port), requestTimeoutMs] : [];
+  const command = `exec ${perlCommand(`${httpRequestProgram()}\n${program}`, host, port, ...request)}`;
   const result = await machine.exec(command, { timeoutMs, signal, allowFailure: true });
   if (result.status === 0) return result.stdout.trim();
+  const action = result.status === 2 ? 'get / from' : 'connect to';
   throw new HostError(
-    `${destination} cannot connect to ${host}:${port}: ${printable(result.stderr.trim())}`,
+    `${destination} cannot ${action} ${host}:${port}: ${printable(result.stderr.trim())}`,
     'the service must work before the measurement begins',
   );
 }

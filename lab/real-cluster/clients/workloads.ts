@@ -1,14 +1,16 @@
 import type { RunningWriter } from '../../probe.ts';
+import { newRecovery, noteOperation, type Recovery } from '../../results/clients/recovery.ts';
 import type { Journal } from '../../run/journal.ts';
 import { runApplications, type Applications } from '../../run/writers/applications.ts';
 import type { RepeatedCommand } from '../../run/writers/caller.ts';
-import { clientProgram } from '../../run/writers/client-program.ts';
+import { clientProgram, hostHeaderOf } from '../../run/writers/client-program.ts';
 import { watchLock, type LockWatch } from '../../run/writers/lock-watch.ts';
 import { allocatedSectors } from '../../run/writers/start-writer.ts';
-import { startWriterProgram, type WriterProgram } from '../../run/writers/writer.ts';
+import { parseSample, startWriterProgram, type WriterProgram } from '../../run/writers/writer.ts';
 import type { Settings } from '../../stack.ts';
 import { applicationDefaults } from '../../stack/application-settings.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { requestTimeoutMs } from '../targets.ts';
 import { longestMeasurementMs } from '../when-to-end.ts';
 import { isNfs, workloadOn } from './mounts.ts';
 import { clientScript, isWriting, pathOn, type Client, type WritingClient } from './prepare-client.ts';
@@ -16,18 +18,33 @@ import { recordsFile } from './read-back.ts';
 
 /** The keeper ends the programs. This limit only has to be longer than any measurement. */
 const lifetimeSeconds = (2 * longestMeasurementMs) / 1000;
-/** A connection that is not accepted within this time has failed. The clients of a twin wait as long. */
-const connectTimeoutMs = 2000;
+/** These answers of a web server show how it answers when healthy. A measurement begins only after them. */
+const firstAnswers = 20;
 
 export const intervalMsOf = (settings: Settings): number => Number(settings['probe.intervalMs']);
 
-export function startWriterOn(
+/** A writer that also shows whether its client has recovered. Those times are on the client's clock. */
+export type FollowedWriter = RunningWriter & { recovery: Recovery };
+
+export async function startWriterOn(
   client: Client,
   settings: Settings,
   runStartMs: number,
-): Promise<RunningWriter> {
-  const program = { ...programOf(client), intervalMs: intervalMsOf(settings), lifetimeSeconds };
-  return startWriterProgram({ machine: () => client.machine }, client.name, program, runStartMs);
+): Promise<FollowedWriter> {
+  const intervalMs = intervalMsOf(settings);
+  const recovery = newRecovery(intervalMs);
+  const onLine = (line: string): void => {
+    const sample = parseSample(line);
+    if (sample !== undefined) noteOperation(recovery, sample);
+  };
+  const program = { ...programOf(client), intervalMs, lifetimeSeconds, onLine };
+  const writer = await startWriterProgram(
+    { machine: () => client.machine },
+    client.name,
+    program,
+    runStartMs,
+  );
+  return Object.assign(writer, { recovery });
 }
 
 function programOf(client: Client): Omit<WriterProgram, 'intervalMs'> {
@@ -35,14 +52,25 @@ function programOf(client: Client): Omit<WriterProgram, 'intervalMs'> {
   if (isWriting(client)) {
     const { mount, isDirect } = client.folder;
     return {
-      program: clientProgram('file-writer', { isDirect }),
+      program: clientProgram('file-writer', { isDirect, skipsMissed: true }),
       path: pathOn(client, client, recordsFile),
       extraArguments: [workloadOn(mount) === 'block-append' ? allocatedSectors : 0],
     };
   }
-  const [protocol, port] = target.kind === 'address' ? [target.protocol, target.port] : ['tcp', 0];
-  const extraArguments = [protocol, serviceAddress, port, connectTimeoutMs];
-  return { program: clientProgram('connection-probe'), path: '', extraArguments };
+  if (target.kind !== 'address') throw new RangeError(`${client.name} has no folder`);
+  const { protocol, host, port } = target;
+  return {
+    program: clientProgram('connection-probe', { skipsMissed: true }),
+    path: '',
+    extraArguments: [
+      protocol,
+      serviceAddress,
+      port,
+      requestTimeoutMs,
+      hostHeaderOf(host, port),
+      firstAnswers,
+    ],
+  };
 }
 
 /** Starts the lock test, on a file in the folder of the holder. */

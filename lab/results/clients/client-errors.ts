@@ -27,7 +27,7 @@ export function harmfulErrors(
       ? lock !== null && lock !== 'none'
       : ['nfs-append', 'smb-append', 'block-append'].includes(workload);
   // For the HTTP writer, EBADMSG means that it read back wrong data. Clients that only fetch a page use it
-  // for the status 5xx.
+  // for an answer that is not HTTP, and in older records for the status 5xx.
   const isOutage = (name: string) => (name === 'EBADMSG' ? workload !== 'http-put' : outageErrors.test(name));
   return Object.fromEntries(
     Object.entries(errors).filter(

@@ -20,7 +20,7 @@ export type Samples = z.infer<typeof Samples>;
 
 /**
  * One operation of a writer. Times are milliseconds on the run's clock. `dueMs` follows a fixed schedule,
- * which shifts only if the writer is more than a minute behind.
+ * which shifts only if the writer is more than a minute behind, or on a real cluster whenever it is behind.
  */
 export interface Sample {
   dueMs: number;

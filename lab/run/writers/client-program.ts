@@ -5,14 +5,32 @@ export const clientPrograms = {
   'file-writer': ['common.pl', 'file-writer.pl', 'write-loop.pl'],
   'http-writer': ['common.pl', 'http-writer.pl'],
   'sql-writer': ['common.pl', 'sql-writer.pl', 'write-loop.pl'],
-  'connection-probe': ['common.pl', 'connection-probe.pl', 'write-loop.pl'],
+  'connection-probe': ['common.pl', 'http-request.pl', 'connection-probe.pl', 'write-loop.pl'],
   application: ['common.pl', 'application.pl'],
   'lock-holder': ['common.pl', 'lock-common.pl', 'lock-holder.pl'],
   'lock-contender': ['common.pl', 'lock-common.pl', 'lock-contender.pl'],
 } as const;
 
-/** @param isDirect false for a file system that refuses O_DIRECT */
-export function clientProgram(name: keyof typeof clientPrograms, { isDirect } = { isDirect: true }): string {
-  const values = { syncFlags: isDirect ? 'O_DIRECT | O_DSYNC' : 'O_DSYNC' };
+interface ProgramOptions {
+  /** False for a file system that refuses O_DIRECT. */
+  isDirect?: boolean;
+  /** True if the operations that were due during a stall are not made up afterwards. */
+  skipsMissed?: boolean;
+}
+
+export function clientProgram(
+  name: keyof typeof clientPrograms,
+  { isDirect = true, skipsMissed = false }: ProgramOptions = {},
+): string {
+  const values = {
+    syncFlags: isDirect ? 'O_DIRECT | O_DSYNC' : 'O_DSYNC',
+    skipsMissed: skipsMissed ? '1' : '0',
+  };
   return clientPrograms[name].map((file) => guestProgram(new URL(file, import.meta.url), values)).join('\n');
 }
+
+/** Returns the Perl function `http_status`, for a program that is not a writer. */
+export const httpRequestProgram = (): string => guestProgram(new URL('http-request.pl', import.meta.url));
+
+/** Returns the value of the header Host, as a browser sends it (RFC 9110, 7.2). */
+export const hostHeaderOf = (host: string, port: number): string => (port === 80 ? host : `${host}:${port}`);

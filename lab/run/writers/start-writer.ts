@@ -3,7 +3,7 @@ import { clientsOf } from '../../machines/topology.ts';
 import type { StartWriter } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';
 import type { HttpPut, Workload } from '../../stack.ts';
-import { clientProgram } from './client-program.ts';
+import { clientProgram, hostHeaderOf } from './client-program.ts';
 import { startWriterProgram, type WriterProgram } from './writer.ts';
 
 /**
@@ -43,7 +43,8 @@ function programFor(
       const { http, address, port, timeoutMs } = workload;
       return {
         program: clientProgram('connection-probe'),
-        extraArguments: [http ? 'http' : 'tcp', address, port, timeoutMs],
+        // A twin lacks the user's pages, so any status below 500 is an answer.
+        extraArguments: [http ? 'http' : 'tcp', address, port, timeoutMs, hostHeaderOf(address, port), 0],
       };
     }
     case 'http-put': {

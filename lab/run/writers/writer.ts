@@ -71,6 +71,8 @@ export async function startWriterProgram(
    * even if its read-back fails.
    */
   const confirmed = new Set<number>();
+  /** The connection probe prints `H <status>` for each status of its first answers. */
+  const healthyStatuses: number[] = [];
   let running: RunningCommand | undefined;
   let hasExited = false;
   let isExitExpected = false;
@@ -84,6 +86,7 @@ export async function startWriterProgram(
     const started = await machine.stream(`exec ${command}`, (line, hostMs) => {
       onLine?.(line, hostMs);
       if (/^A \d+$/.test(line)) confirmed.add(Number(line.slice(2)));
+      if (/^H \d+$/.test(line)) healthyStatuses.push(Number(line.slice(2)));
       const sample = parseSample(line);
       if (sample === undefined) return;
       run.samples.push(sample);
@@ -156,7 +159,15 @@ export async function startWriterProgram(
       const restarts = runs
         .slice(1)
         .map(({ startedMs, first }) => ({ atMs: startedMs - runStartMs, sequence: first }));
-      const data = { client, intervalMs, samples, ledger, path, ...(restarts.length > 0 && { restarts }) };
+      const data = {
+        client,
+        intervalMs,
+        samples,
+        ledger,
+        path,
+        ...(restarts.length > 0 && { restarts }),
+        ...(healthyStatuses.length > 0 && { healthyStatuses }),
+      };
       return isStuck ? { ...data, abandonedMs: labClock.nowMs() - runStartMs } : data;
     },
   };

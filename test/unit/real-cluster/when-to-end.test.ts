@@ -9,6 +9,7 @@ function endOf(changes: Partial<Situation>) {
     command: undefined,
     blockedSinceMs: undefined,
     lastTroubleMs: undefined,
+    steadyFromMs: -Infinity,
   };
   for (let seconds = 0; ; seconds++) {
     const situation = {
@@ -39,6 +40,12 @@ describe('the end of a measurement', () => {
       'it waits for a cluster that still moves',
       { ...returned, lastTroubleMs: 15_000, clusterChangedMs: 30_000 },
       50,
+      'quiet',
+    ],
+    [
+      'it waits while single requests still fail',
+      { ...returned, lastTroubleMs: 15_000, steadyFromMs: 54_000 },
+      54,
       'quiet',
     ],
     ['it gives a fault a minute to take effect', returned, 62, 'quiet'],

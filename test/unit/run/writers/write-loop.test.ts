@@ -1,14 +1,15 @@
-import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { execa } from 'execa';
+import { guestProgram } from '../../../../lab/util/programs/guest-program.ts';
 
-const loop = readFileSync(new URL('../../../../lab/run/writers/write-loop.pl', import.meta.url), 'utf8');
+const file = new URL('../../../../lab/run/writers/write-loop.pl', import.meta.url);
 
 /**
  * Runs the loop on a clock of its own, with a write every second. Write 1 hangs. Returns when the writes 2
  * and 3 were due.
  */
-async function dueAfterStallOf(seconds: number): Promise<number[]> {
+async function dueAfterStallOf(seconds: number, skipsMissed = 0): Promise<number[]> {
+  const loop = guestProgram(file, { skipsMissed });
   const surroundings = `
     my ($first, $begin, $interval, $lifetime, $file, $clock) = (0, 0, 1000, 3600, undef, 0);
     BEGIN { *CORE::GLOBAL::select = sub { $main::waited = $_[3]; 0 } }
@@ -27,6 +28,12 @@ async function dueAfterStallOf(seconds: number): Promise<number[]> {
 describe('the schedule of a writer', () => {
   it('is kept after a stall of a minute, so that the writes that were due are made up', async () => {
     expect(await dueAfterStallOf(60)).to.deep.equal([2, 3]);
+  });
+
+  it('goes on from the end of any stall, if missed writes are skipped', async () => {
+    expect(await dueAfterStallOf(19, 1)).to.deep.equal([20, 21]);
+    expect(await dueAfterStallOf(61, 1)).to.deep.equal([62, 63]);
+    expect(await dueAfterStallOf(0.5, 1)).to.deep.equal([2, 3]);
   });
 
   it('begins again after a longer stall', async () => {

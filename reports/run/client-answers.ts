@@ -1,0 +1,37 @@
+import { isInside, onAndOffPeriods, operationsOf } from '../../lab/results/clients/recovery.ts';
+import type { RunRecord } from '../../lab/results/record.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
+import { count, counted } from '../../lab/util/text/counted.ts';
+import { listed } from '../shared/figures.ts';
+import { mainOutage } from './stall-sentences.ts';
+
+/** Says so if the main outage of a measurement includes writes that succeeded; otherwise empty. */
+export function onAndOffSentence(record: RunRecord): string {
+  const outage = record.measurement === undefined ? undefined : mainOutage(record);
+  const client = record.clients.find(({ name }) => name === outage?.client);
+  if (outage === undefined || client === undefined) return '';
+  const operations = operationsOf(client.samples);
+  const period = onAndOffPeriods(operations, client.samples.intervalMs).find((each) =>
+    isInside(outage.startMs, each),
+  );
+  if (period === undefined) return '';
+  const during = operations.filter(({ endMs }) => isInside(endMs, period));
+  const failed = during.filter(({ error }) => error !== null).length;
+  const failures =
+    failed === 0 ? '' : `, and ${count(failed)} of its ${counted(during.length, 'write')} failed`;
+  return `In that time, ${client.name} worked on and off: it was interrupted ${count(period.interruptions)} times${failures}.`;
+}
+
+/** Says how a web server answered before the fault; empty if that was 200, and no status was an error. */
+export function healthyStatusSentence({ clients }: RunRecord): string {
+  const webClients = clients.filter(({ healthyStatuses }) => healthyStatuses !== undefined);
+  const groups = [...groupBy(webClients, ({ healthyStatuses = [] }) => listed(healthyStatuses.map(String)))];
+  const hasBadStatus = webClients.some(({ errors }) =>
+    Object.keys(errors).some((name) => name.startsWith('HTTP')),
+  );
+  if (!hasBadStatus && groups.every(([statuses]) => statuses === '200')) return '';
+  const clauses = groups.map(
+    ([statuses, own]) => `${listed(own.map(({ name }) => name))} got HTTP status ${statuses}`,
+  );
+  return `Before the fault, ${clauses.join('; ')}.`;
+}
