@@ -51,7 +51,7 @@ export function noteOperation(recovery: Recovery, { startMs, endMs, error }: Sam
   }
   if (acknowledgedMs === undefined) return;
   const hadFailed = latestMs > acknowledgedMs;
-  const isLate = endMs - acknowledgedMs - Math.max(intervalMs, fastestMs) >= lateMs;
+  const isLate = endMs - acknowledgedMs - intervalMs - fastestMs >= lateMs;
   if (hadFailed && last !== undefined) last.endMs = endMs;
   else if (hasFailures || isLate) {
     const period = { startMs: acknowledgedMs, endMs };

@@ -24,7 +24,8 @@ export function clientProgram(
 ): string {
   const values = {
     syncFlags: isDirect ? 'O_DIRECT | O_DSYNC' : 'O_DSYNC',
-    skipsMissed: skipsMissed ? '1' : '0',
+    // A writer that lags further starts a new schedule.
+    maxLagMs: skipsMissed ? '$interval' : '60e3',
   };
   return clientPrograms[name].map((file) => guestProgram(new URL(file, import.meta.url), values)).join('\n');
 }

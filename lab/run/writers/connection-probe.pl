@@ -36,5 +36,8 @@ sub operate {
   return 0 if $protocol ne 'http';
   my ($status, $errno) = http_status($socket, $host, $timeout);
   return $errno if $errno;
-  return $status < 500 && (!$first_answers || is_as_before($status)) ? 0 : "HTTP$status";
+  return 0 if $status < 500 and (!$first_answers or is_as_before($status));
+  # No errno is negative, so errno_name can name a status, too.
+  $name{-$status} = "HTTP$status";
+  return -$status;
 }

@@ -1,9 +1,8 @@
-# Calls operate($n, $record) for one operation after the other, like a program that waits for its disk. operate returns an errno
-# or the name of an error, and 0 for an acknowledgement. An operation that is late starts as soon as the one before it has ended.
-# Records are made before they are due, so that this takes no time from the operation. After an error, $file is closed.
+# Calls operate($n, $record) for one operation after the other, like a program that waits for its disk. operate returns an errno,
+# 0 for an acknowledgement. An operation that is late starts as soon as the one before it has ended. Records are made before they
+# are due, so that this takes no time from the operation. After an error, $file is closed.
 #
 # A writer that is more than a minute behind starts a new schedule. Making up thousands of operations would only prolong the run.
-# A writer that skips missed operations does so whenever it is behind, so that a recovering server gets no burst.
 
 my $last_moment = $begin + $lifetime * 1e3;
 for (my $n = $first; now() < $last_moment; $n++) {
@@ -16,10 +15,9 @@ for (my $n = $first; now() < $last_moment; $n++) {
     last if now() >= $due;
   }
   my $start = now();
-  my $error = operate($n, $record);
+  my $errno = operate($n, $record);
   my $end = now();
-  if ($error and $file) { close $file; undef $file }
-  report($n, $due, $start, $end, $error =~ /^[A-Z]/ ? $error : $error ? errno_name($error) : '');
-  if (__skipsMissed__ and $end > $due + $interval) { ($begin, $first) = ($end, $n + 1) }
-  elsif ($end - $due > 60e3) { ($begin, $first) = ($end, $n) }
+  if ($errno and $file) { close $file; undef $file }
+  report($n, $due, $start, $end, $errno ? errno_name($errno) : '');
+  ($begin, $first) = ($end, $n) if $end - $due > __maxLagMs__;
 }

@@ -8,8 +8,8 @@ const file = new URL('../../../../lab/run/writers/write-loop.pl', import.meta.ur
  * Runs the loop on a clock of its own, with a write every second. Write 1 hangs. Returns when the writes 2
  * and 3 were due.
  */
-async function dueAfterStallOf(seconds: number, skipsMissed = 0): Promise<number[]> {
-  const loop = guestProgram(file, { skipsMissed });
+async function dueAfterStallOf(seconds: number, maxLagMs = '60e3'): Promise<number[]> {
+  const loop = guestProgram(file, { maxLagMs });
   const surroundings = `
     my ($first, $begin, $interval, $lifetime, $file, $clock) = (0, 0, 1000, 3600, undef, 0);
     BEGIN { *CORE::GLOBAL::select = sub { $main::waited = $_[3]; 0 } }
@@ -30,10 +30,10 @@ describe('the schedule of a writer', () => {
     expect(await dueAfterStallOf(60)).to.deep.equal([2, 3]);
   });
 
-  it('goes on from the end of any stall, if missed writes are skipped', async () => {
-    expect(await dueAfterStallOf(19, 1)).to.deep.equal([20, 21]);
-    expect(await dueAfterStallOf(61, 1)).to.deep.equal([62, 63]);
-    expect(await dueAfterStallOf(0.5, 1)).to.deep.equal([2, 3]);
+  it('begins again after any stall, if missed writes are skipped', async () => {
+    expect(await dueAfterStallOf(19, '$interval')).to.deep.equal([21, 22]);
+    expect(await dueAfterStallOf(2, '$interval')).to.deep.equal([4, 5]);
+    expect(await dueAfterStallOf(0.5, '$interval')).to.deep.equal([2, 3]);
   });
 
   it('begins again after a longer stall', async () => {
