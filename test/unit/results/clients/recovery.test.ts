@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { judgeCalls } from '../../../../lab/checks/parts/judge-calls.ts';
 import { clientsResume } from '../../../../lab/checks/clients-resume.ts';
+import { measurementSound } from '../../../../lab/checks/measurement-sound.ts';
 import { stallWithinBudget } from '../../../../lab/checks/stall-within-budget.ts';
 import { measuredPeriod, windowsOf } from '../../../../lab/real-cluster/record/windows.ts';
 import { hasRecovered, newRecovery, noteOperation } from '../../../../lab/results/clients/recovery.ts';
@@ -79,6 +80,21 @@ describe('the recovery of a client of a real cluster', () => {
     const { windows } = recordOf(operations(during([10, 14])));
     const record = { ...recordOf(operations(during([10, 14], [16, 20]))), windows };
     expect(stallWithinBudget.judge(record).message).to.contain('stalled for 10.0 s');
+  });
+
+  it('is not doubted for a service that was always slow, but the interval is', () => {
+    const slow = Array.from({ length: 77 }, (_, n) => 1300 * n).map((ms) => ({
+      dueMs: ms,
+      startMs: ms,
+      endMs: ms + 1200,
+      error: null,
+    }));
+    const record = recordOf(slow);
+    const windows = record.windows.map((window) => ({ ...window, startMs: 30_000 }));
+    expect(clientsResume.judge(record).verdict).to.equal('pass');
+    expect(measurementSound.judge({ ...record, windows }).message).to.contain(
+      'too slow for this write interval',
+    );
   });
 
   it('takes longer to confirm after a second outage', () => {
