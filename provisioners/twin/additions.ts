@@ -1,6 +1,6 @@
 import { metaAttributes, words } from '../../lab/own-cluster/audit/known-options.ts';
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
-import { withoutSecrets } from '../../lab/util/text/secrets.ts';
+import { isSecretName } from '../../lab/util/text/secrets.ts';
 import { isPromotable, kindOf } from '../../lab/own-cluster/resources.ts';
 import { optionOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
@@ -43,7 +43,7 @@ function unsetOptionsOf(configuration: Configuration): Setting[] {
         (name) => optionOf(written, name) === undefined && (name === 'fsid' || !untunableOptions.test(name)),
       )
       // Settings are stored in records, so options that hold secrets are excluded.
-      .filter((name) => withoutSecrets(`${name}=x`) === `${name}=x`)
+      .filter((name) => !isSecretName(name))
       .map((name) => prefix + name);
   const resourceSettingNames = (resource: Resource): string[] => {
     const { id, agent, params, meta, operations, parents } = resource;

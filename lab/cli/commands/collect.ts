@@ -20,7 +20,7 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
-      'Copy the configuration of your cluster from its servers, with your own ssh. It changes nothing there, and leaves out keys and passwords.',
+      'Copy the configuration of your cluster from its servers, with your own ssh. It changes nothing there, and replaces the passwords and keys that it recognises.',
     )
     .argument('<host...>', 'the servers, as host or user@host')
     .option('--out <dir>', 'new folder for the files', 'my-cluster')
@@ -62,10 +62,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const lines = [
         ...written.flatMap(({ server, files }) => [`${server}:`, ...files.map((path) => `  ${path}`)]),
         '',
-        places.length === 0 ? 'lab found no secret to replace.' : 'Secrets were replaced in these lines:',
-        ...places,
-        'Read the files before you share them. lab cannot recognise a secret in a comment, under an unusual name,',
-        'in the path of a URL with an IP address, or among the arguments of your own scripts.',
+        ...(places.length === 0 ? [] : ['Secrets were replaced in these lines:', ...places]),
+        'The files may still contain secrets, so read them before you share them. lab cannot recognise every secret,',
+        'e.g. one in a comment, under an unusual name, or among the arguments of your own scripts.',
         ...secrets.differentSecrets.flatMap(({ name, files }) => [
           `Warning: the ${name} differs between the servers: ${files.join(', ')}`,
           '  Set the same secret on all servers. lab audit cannot see this difference in the copies.',

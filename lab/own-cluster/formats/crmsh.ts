@@ -4,7 +4,7 @@ import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../shell/left-
 import { prompt } from '../shell/transcript.ts';
 import { linesOf, statementsOf, withLines, type Line, type Place, type Source } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { withoutSecrets } from '../../util/text/secrets.ts';
+import { withoutSecretsOfScript } from '../input/file-secrets.ts';
 
 type ScriptLine = Pick<Text, 'text' | 'line'>;
 
@@ -31,6 +31,7 @@ export function plainCrmsh(source: Source): { source: Source; leftOut?: LeftOut 
   const script = scriptOf({ ...source, text: withoutPrompts });
   if (!/^#!.*\b(?:ba|da)?sh\b/.test(source.text) && !script.commands.some(givesStatements))
     return { source: { ...source, text: plain.join('\n') } };
+  const withoutSecrets = withoutSecretsOfScript(withoutPrompts);
   const read = new Set<ShellCommand>();
   const lines: Line[] = [];
   for (const command of script.commands.filter(actsOnCluster)) {

@@ -63,3 +63,16 @@ export function entriesOf(options: readonly Option[], list: string): Option[] {
 export function subjectOf({ value }: Option): string {
   return value.replace(/[ /].*/, '');
 }
+
+/** Matches `$NAME` or `${NAME}`, and captures the name. keepalived replaces it only if the file defines it. */
+export const parameterUse = /\$\{?(\w+)\}?/g;
+
+/** Returns the values of the parameters that lines such as `$NAME=value` define. */
+export function parametersOf(lines: readonly Line[]): Map<string, string> {
+  const parameters = new Map<string, string>();
+  for (const { text } of lines) {
+    const [, name, value = ''] = /^\s*(?:@\S+\s+)?\$(\w+)\s*=(.*)/.exec(text) ?? [];
+    if (name !== undefined) parameters.set(name, value.replace(/\s[#!].*|["']/g, '').trim());
+  }
+  return parameters;
+}

@@ -4,7 +4,7 @@ import { argumentsOf, textsOf, type ShellCommand } from '../shell/command.ts';
 import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../shell/left-out.ts';
 import type { Line, Place, Source } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { withoutSecrets } from '../../util/text/secrets.ts';
+import { isSecretName, secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
 import { readSetup, type PcsSetup } from './pcs-setup.ts';
 
 /**
@@ -75,7 +75,7 @@ function addCommand(shellCommand: ShellCommand, at: Place, script: PcsScript): v
   const [unknown] = given.join(' ').match(unexpandedVariable) ?? [];
   if (unknown !== undefined) script.placeholders.push({ text: unknown, at });
   // A variable or an argument may have carried a secret here, under a name that did not give it away.
-  const words = given.map((word) => withoutSecrets(withMadeUpValues(word)));
+  const words = given.map((word) => publicWord(withMadeUpValues(word)));
   const command = words.join(' ');
   if (command.startsWith('cluster setup')) {
     script.setup = readSetup(words.slice(2), at);
@@ -86,6 +86,12 @@ function addCommand(shellCommand: ShellCommand, at: Place, script: PcsScript): v
     if (cibFile !== undefined && !unpushed.has(cibFile)) unpushed.set(cibFile, at);
     script.commands.push({ words: inCurrentSyntax(words), at });
   } else script.skipped.push({ text: `pcs ${words.slice(0, 2).join(' ')}`, at });
+}
+
+/** The shell has removed the quotes, so the value of a secret is the whole rest of the word. */
+function publicWord(word: string): string {
+  const [, name = ''] = /^([\w.-]+)=(?!\d*$)/.exec(word) ?? [];
+  return isSecretName(name) ? `${name}=${secretStandIn}` : withoutSecrets(word);
 }
 
 function withMadeUpValues(word: string): string {

@@ -18,7 +18,7 @@ import {
   reportPath,
   describeOtherFile,
 } from './file-kinds.ts';
-import { withoutSecrets } from '../../util/text/secrets.ts';
+import { maskFor, withoutSecretsOfScript, type Mask } from './file-secrets.ts';
 import { filledIn, isTaskFile, scriptOfTasks, variablesOf, type Variables } from './ansible.ts';
 import { followSetupScripts, kindOfScript } from './script-gaps.ts';
 import { commandsInTranscript } from '../shell/transcript.ts';
@@ -60,6 +60,7 @@ export async function collect(path: string): Promise<Collected> {
     isReport: [...texts.keys()].some((file) => reportPath.test(file)),
     variables: variablesOf(texts),
     referenced: referencedByKeepalived(texts),
+    mask: maskFor([...texts].map(([file, text = '']) => ({ file, text }))),
   };
   const collected: Collected = { sources: [], others: [], unchecked: [], unread: [], reactorFiles: [] };
   const linkTargets = new Set(
@@ -90,7 +91,9 @@ interface Folder extends Texts {
   /** True for the output of a tool such as crm_report, most of which is not configuration. */
   isReport: boolean;
   variables: Variables;
+  /** The names of the files that keepalived calls or includes. */
   referenced: ReadonlySet<string>;
+  mask: Mask;
 }
 
 /**
@@ -116,7 +119,7 @@ function referencedByKeepalived(texts: Texts['texts']): Set<string> {
 }
 
 function addFile(file: string, folder: Folder, collected: Collected): void {
-  const { texts, links, isReport, variables, referenced } = folder;
+  const { texts, links, isReport } = folder;
   const link = links.get(file);
   const text = texts.get(link === undefined ? file : targetOf(file, link));
   const at = { file, line: 1 };
@@ -130,7 +133,7 @@ function addFile(file: string, folder: Folder, collected: Collected): void {
     return;
   }
   const isWanted = !isReport || kindByPath(file) !== undefined;
-  const sources = isText(text) && isWanted ? sourcesIn(file, text, variables, referenced) : [];
+  const sources = isText(text) && isWanted ? sourcesIn(file, text, folder) : [];
   if (link !== undefined && nfsStatePath.test(file))
     collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
   else if (isReactorPromoter(text)) collected.reactorFiles.push(file);
@@ -171,25 +174,18 @@ function noConfiguration(path: string, collected: Collected): UsageError {
   );
 }
 
-/**
- * Returns a file as a source. For a script, also returns the files that it writes.
- * @param referenced the names of the files that keepalived calls or includes
- */
-function sourcesIn(
-  file: string,
-  written: string,
-  variables: Variables,
-  referenced: ReadonlySet<string>,
-): Source[] {
+/** Returns a file as a source. For a script, also returns the files that it writes. */
+function sourcesIn(file: string, written: string, { variables, referenced, mask }: Folder): Source[] {
   const isTasks = isTaskFile(file, written);
   const text =
     isTasks || file.endsWith('.j2')
       ? filledIn(isTasks ? scriptOfTasks(written, variables) : written, variables)
       : written;
   if (referenced.has(posix.basename(file)) && kindByPath(file) === undefined)
-    return [{ file, kind: 'verbatim', text: withoutSecrets(text) }];
+    return [{ file, kind: 'verbatim', text: mask({ file, kind: 'verbatim', text }) }];
   if (isNeverConfiguration(file)) return [];
   const parts = kindOf(file, '') === 'verbatim' ? [{ text }] : partsOf(text);
+  const maskWritten = withoutSecretsOfScript(text);
   return parts.flatMap((original: Part) => {
     const name = original.path ?? file;
     const ownKind = kindOf(name, original.text) ?? kindOfScript(name, original.text);
@@ -198,12 +194,9 @@ function sourcesIn(
     const kind =
       parts.length > 1 && part.text.trim() === '' ? undefined : (ownKind ?? kindOf(name, part.text));
     if (kind === undefined || (kind === 'verbatim' && part.path !== undefined)) return [];
-    return {
-      file,
-      kind,
-      ...part,
-      ...([...clusterKinds, 'verbatim', 'fstab'].includes(kind) && { text: withoutSecrets(part.text) }),
-    };
+    const source = { file, kind, ...part };
+    if (![...clusterKinds, 'verbatim', 'fstab'].includes(kind)) return source;
+    return { ...source, text: part.path === undefined ? mask(source) : maskWritten(part.text) };
   });
 }
 

@@ -1,7 +1,8 @@
 import { groupBy } from '../../util/group-by.ts';
 import { secretStandIn } from '../../util/text/secrets.ts';
 import { joinDrbdFiles } from '../formats/drbd-includes.ts';
-import { readKeepalived } from '../formats/keepalived.ts';
+import { entriesOf, parametersOf, parameterUse } from '../formats/keepalived-blocks.ts';
+import { joinKeepalived, readKeepalived } from '../formats/keepalived.ts';
 import { UnreadableError, sourcesOf, valueOf, type Option, type Place, type Source } from '../source.ts';
 import { kindOf } from './file-kinds.ts';
 import type { ServerFile } from './read-server.ts';
@@ -57,12 +58,37 @@ function secretsIn(files: readonly OriginalFile[]): Option[] {
 
 function vrrpSecrets(sources: Source[]): Option[] {
   const [root] = sourcesOf({ sources }, 'keepalived');
-  return (root === undefined ? [] : readKeepalived(root, sources).instances).flatMap(({ options }) => {
-    const name = `auth_pass of virtual router ${valueOf(options, 'virtual_router_id') ?? '?'}`;
-    const found = options.findLast(({ value }) => value.startsWith('auth_pass '));
-    // keepalived uses only the first 8 characters.
-    return found ? { name, value: found.value.replace('auth_pass ', '').slice(0, 8), at: found.at } : [];
+  if (root === undefined) return [];
+  const parameters = parametersOf(joinKeepalived(root, sources));
+  const expanded = (source: Source): Source => ({
+    ...source,
+    text: source.text.replace(parameterUse, (written, name: string) => parameters.get(name) ?? written),
   });
+  return readKeepalived(expanded(root), sources.map(expanded)).instances.flatMap(({ options }) => {
+    const router = `virtual router ${valueOf(options, 'virtual_router_id') ?? '?'}`;
+    const passwords = options
+      .filter(({ value }) => value.startsWith('auth_pass '))
+      .slice(-1)
+      // keepalived uses only the first 8 characters.
+      .map(({ value, at }) => ({
+        name: `auth_pass of ${router}`,
+        value: value.replace('auth_pass ', '').slice(0, 8),
+        at,
+      }));
+    const keys = entriesOf(options, 'auth_hmac').flatMap(({ value, at }) => {
+      const [, id, key = ''] = /^key (\S+) (.+)/.exec(value) ?? [];
+      // lab does not read the file of a key, so equal paths say nothing about the keys.
+      if (id === undefined || key.startsWith('file:')) return [];
+      return { name: `auth_hmac key ${id} of ${router}`, value: bytesOfKey(key), at };
+    });
+    return [...passwords, ...keys];
+  });
+}
+
+/** Returns one character for each byte, because a key may be written as text or in hexadecimal. */
+function bytesOfKey(key: string): string {
+  const [, digits] = /^hex:((?:[\da-fA-F]{2})+)$/.exec(key) ?? [];
+  return (digits === undefined ? Buffer.from(key) : Buffer.from(digits, 'hex')).toString('latin1');
 }
 
 function drbdSecrets(sources: Source[]): Option[] {

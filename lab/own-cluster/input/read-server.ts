@@ -2,7 +2,8 @@ import { normalize } from 'node:path/posix';
 import { HostError, InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts';
 import { guestProgram } from '../../util/programs/guest-program.ts';
 import { lastLines, runProgram } from '../../util/programs/run-program.ts';
-import { withoutSecrets } from '../../util/text/secrets.ts';
+import { kindOf } from './file-kinds.ts';
+import { maskFor } from './file-secrets.ts';
 
 /** A file that was copied from a server, with its secrets replaced. */
 export interface ServerFile {
@@ -68,8 +69,10 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
   if (parts.pop()?.kind !== 'end' || !parts.every(hasSafePath))
     throw new InfrastructureError(`the output from ${destination} is incomplete or damaged`, 'try again');
   // The Map removes duplicates, because a file may be included twice.
-  return [...new Map(parts.map(({ path, text }) => [path, text]))].map(([path, original]) => {
-    const text = withoutSecrets(original);
+  const files = [...new Map(parts.map(({ path, text }) => [path, { file: path, text }])).values()];
+  const mask = maskFor(files);
+  return files.map(({ file: path, text: original }) => {
+    const text = mask({ file: path, kind: kindOf(path, original) ?? 'verbatim', text: original });
     const lines = original.split('\n');
     const replaced = text.split('\n').flatMap((line, n) => (line === lines[n] ? [] : n + 1));
     return { path, text, original, replaced };

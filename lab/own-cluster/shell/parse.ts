@@ -5,6 +5,8 @@ import { prompt } from './transcript.ts';
 
 export interface Parsed {
   tree: ParsedScript;
+  /** The lines that were parsed: without prompts, and empty in place of prose. */
+  lines: readonly string[];
   /** Returns the line of the user's file for a position in the tree. */
   lineAt: (position: number) => number;
   /** The first syntax error. The tree may lack everything after it. */
@@ -36,10 +38,10 @@ export function parseScript(script: readonly NumberedLine[]): Parsed {
     const indexAt = lineIndexer(lines);
     const lineAt = (position: number): number => script[indexAt(position)]?.line ?? 1;
     const [error] = tree.errors ?? [];
-    if (error === undefined) return { tree, lineAt, error };
+    if (error === undefined) return { tree, lines, lineAt, error };
     const index = indexAt(error.pos);
     if (!isProse(lines[index] ?? '') || skipped === maxProseLines)
-      return { tree, lineAt, error: { message: error.message, line: lineAt(error.pos) } };
+      return { tree, lines, lineAt, error: { message: error.message, line: lineAt(error.pos) } };
     lines[index] = '';
   }
 }

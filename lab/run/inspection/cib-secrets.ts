@@ -1,5 +1,5 @@
 import { attribute, descendantsOf, type Element } from '../../own-cluster/tools/element.ts';
-import { secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
+import { isSecretName, secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
 
 export const isFenceDevice = (resource: Element): boolean => attribute(resource, 'class') === 'stonith';
 
@@ -10,10 +10,7 @@ export const isPacemakerOption = (pair: Element): boolean =>
 /** A shorter value would also be found in unrelated words. */
 const minSecretLength = 4;
 
-function hasSecretName(pair: Element): boolean {
-  const example = `${attribute(pair, 'name')}=value`;
-  return withoutSecrets(example) !== example;
-}
+const hasSecretName = (pair: Element): boolean => isSecretName(attribute(pair, 'name'));
 
 /**
  * Returns the value of a parameter or an attribute. A secret is replaced as a whole, because it may contain

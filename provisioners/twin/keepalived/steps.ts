@@ -4,6 +4,7 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { weightedChecks, joinKeepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
+import { secretStandIn } from '../../../lab/util/text/secrets.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { NoTwinError, plainWord } from '../input.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
@@ -91,6 +92,11 @@ function withCheck(line: string, { keyword, value }: ReplacedCheck): string {
   return line.replace(/\bscript\s+(?:"[^"]*"|[^{}\n]*)/, `script "${value}" `);
 }
 
+/** keepalived needs 32 bytes for a key of auth_hmac, and the stand-in for secrets is shorter. */
+function withUsableKey(line: string): string {
+  return /\bkey\s+\d+\s/.test(line) ? line.replaceAll(secretStandIn, secretStandIn.padEnd(32, '-')) : line;
+}
+
 function confOf(layout: Layout, server: Server, settings: Settings): string {
   const { configuration } = server;
   const source = configuration.keepalived?.source;
@@ -106,7 +112,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
     const check = checks.find(({ at }) => placeText(at) === placeText(line.at));
     return check === undefined ? line.text : withCheck(line.text, check);
   });
-  const text = `${lines.join('\n').trimEnd()}\n`;
+  const text = `${lines.map(withUsableKey).join('\n').trimEnd()}\n`;
   if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
   layout.addCaveat(
     layout.mainFile,

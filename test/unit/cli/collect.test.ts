@@ -98,12 +98,22 @@ describe('lab collect', () => {
       expect(stdout).to.include('  one/etc/ha.d/ha.cf:2\n').and.include('cannot recognise');
     }));
 
+  it('warns that secrets may be left, also if it replaced none', () =>
+    inFolder(async (folder) => {
+      const { stdout } = await collectIn(folder, ['one'], answering('\\0file etc/hosts\\0\\0end \\0'));
+      expect(stdout)
+        .to.include('may still contain secrets')
+        .and.not.match(/no secret|were replaced/);
+    }));
+
   const put = (folder: string, files: Record<string, string>) =>
     writeFiles(folder, new Map(Object.entries(files)));
   const inOwnFolder = 'cd "$SERVER/../$2" &&';
 
   const vrrp = (id: number, secret: string, name = `V${id}`): string =>
     `vrrp_instance ${name} {\n authentication {\n auth_pass ${secret}\n }\n virtual_router_id ${id}\n}\n`;
+  const hmac = (key: string): string =>
+    `vrrp_instance V {\n auth_hmac {\n key 1 ${key}\n active_key 1\n }\n virtual_router_id 1\n}\n`;
   const drbd = (section: string, secret: string): string =>
     `${section} { net { shared-secret ${secret}; } }\n`;
   const [conf, res] = ['etc/keepalived/keepalived.conf', 'etc/drbd.d/a.res'];
@@ -124,6 +134,12 @@ describe('lab collect', () => {
       false,
     ],
     ['a different ninth character', conf, vrrp(1, 'hush-678a'), vrrp(1, '"hush-678b" ! new'), false],
+    ['different passwords that begin with $', conf, vrrp(1, '$hush-a'), vrrp(1, '$hush-b'), true],
+    ['different parameters', conf, `$A=hush-a\n${vrrp(1, '$A')}`, `$A=hush-b\n${vrrp(1, '$A')}`, true],
+    ['a parameter with the same password', conf, vrrp(1, 'hush'), `$A=hush\n${vrrp(1, '${A}')}`, false],
+    ['different keys of auth_hmac', conf, hmac('hush-678a'), hmac('hush-678b'), true],
+    ['one key as text and in hexadecimal', conf, hmac('hex:687573682D'), hmac('hush-'), false],
+    ['keys in different files', conf, hmac('file:/a'), hmac('file:/b'), false],
     ['a file with a syntax error', conf, '}', vrrp(1, 'hush-a'), false],
     [
       'different shared secrets',

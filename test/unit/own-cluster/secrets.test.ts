@@ -47,6 +47,11 @@ describe('secrets in the files of a cluster', () => {
     'auth_pass "a hush"',
     '-----BEGIN RSA PRIVATE KEY-----\nhush\nhush\n-----END RSA PRIVATE KEY-----',
     'Filesystem(a): ERROR: mount -o user=a,password=hush //nas/a /mnt failed',
+    'auth_pass $hush',
+    'params passwd=$hush password="${hush}" secret=$(hush) token=`hush`',
+    '//nas/a /mnt cifs username=svc,password=$hush,vers=3 0 0',
+    'auth_hmac {\n key 1 hex:hush\n key 2 "a hush"\n @one key 3 hush\n # key 4 hush\n}',
+    'auth_hmac { key 1 hush }',
   ])
     it(`are replaced in ${JSON.stringify(text)}, and no line moves`, () => {
       const clean = withoutSecrets(text);
@@ -62,9 +67,7 @@ describe('secrets in the files of a cluster', () => {
   });
 
   for (const text of [
-    'password=$PASSWORD passwd="${OTHER}" secret=$(cat /root/a)',
     'statusurl=http://localhost:80/server-status hypervisor=qemu+ssh://root@a/system',
-    ': ${OCF_RESKEY_password=${password_default}}; PASS=""',
     'mysqladmin -P3306 ping',
     '# See https://example.com/manual',
     'Failed password for root; token_retransmit=5 operation_key="a_start_0"',
@@ -77,6 +80,131 @@ describe('secrets in the files of a cluster', () => {
     const text = 'token: 1000\nkeyfile: /etc/key\npcs cluster setup a b totem token=1000';
     expect(withoutSecrets(text)).to.equal(text);
   });
+});
+
+/** In these texts, § marks the place of a secret. */
+const inOptions = [
+  'curl -sku admin:§ http://192.0.2.9/',
+  'curl -uadmin:§ --proxy-user=a:§ 192.0.2.9',
+  'curl -H X-Api-Key:§ -H "X-Auth: §" -H \'Cookie: §\' --oauth2-bearer § a',
+  'wget --http-password=§ --password § --header="Authorization: Basic §" a',
+  'smbclient //files/share -U svc%§ -c ls',
+  'net ads join -Uadmin%§',
+  'iscsiadm -m node -o update -n node.session.auth.password -v §',
+  'iscsiadm --name=node.session.auth.password_in --value=§ -m node',
+  'iscsiadm -v § -n discovery.sendtargets.auth.password',
+  'crm_resource -r fence --set-parameter passwd --parameter-value §',
+  'crm resource param fence set passwd §',
+  'racadm -r 192.0.2.9 -p § serveraction powercycle',
+  'racadm set iDRAC.Users.2.Password §',
+  'racadm config -g cfgUserAdmin -o cfgUserAdminPassword -i 2 §',
+  'ipmitool -I lanplus -p 623 -U admin -vP § power off',
+  'ipmitool user set password 2 §',
+  'ipmipower -h a -p § --off',
+  'fence_ipmilan -P -p § -a a',
+  'sshpass -p § ssh -p 2222 peer mkdir -p a',
+  'sshpass -p§ ssh peer',
+  'mysql -uapp -Bp§ -P3306 orders',
+  '"$MYSQL" -p§ orders',
+  'MYSQL_OPTS="-p§"',
+  'snmpget -v2c -c § a; snmpset -A § -X§ a',
+  'ldapsearch -xw § -b a',
+  'redis-cli -a § ping; redis-cli config set masterauth §',
+  'sqlplus -s system/§@orders',
+  'rabbitmqctl add_user app §',
+  'own-tool -u admin -h 192.0.2.9 -p § off',
+  'own-tool -p § -u admin',
+  'own-tool --user admin:§ -storepass §',
+  'own-tool app:§@tcp(db)/orders',
+  'echo § | sudo -S true; chpasswd <<< §',
+  "printf '%s\\n' § | kinit admin",
+  'run(["ipmitool", "-P", "§", "--password", "§"])',
+  'script "/usr/bin/mysqladmin -p§" # "quoted"',
+  'params cmdline_options="--password §" user=app',
+  '<nvpair name="cmdline_options" value="--password §"/><nvpair name="user" value="app"/>',
+  '<nvpair name="monitor" value="curl -su &quot;a:§&quot; b; ipmitool -P &apos;§&apos;"/>',
+  ': "${API_TOKEN:=§}" ${DB_PASSWORD:-§}',
+];
+
+/** Here the secret is in quotes, so it may contain spaces and the signs of a shell. */
+const inQuotes = [
+  'curl -su "admin:§" a',
+  "smbclient -U 'svc%§' //a/b",
+  'own-tool "--password=§" --secret \'§\' a',
+  'Environment="DB_PASSWORD=§"',
+  'ipmitool -P "§" power off',
+  "mysql -p'§' orders",
+  'script "/bin/check --password \\"§\\""',
+  'psql -c "ALTER ROLE app WITH PASSWORD \'§\'"',
+];
+
+describe('secrets in the options of commands', () => {
+  for (const [texts, secrets] of [
+    [inOptions, ['hush', '$hush', 'Hu5h!+=#']],
+    [inQuotes, ['a hush', 'a; hush | $b']],
+  ] as const)
+    for (const text of texts)
+      it(`are replaced in ${text}, and nothing else is`, () => {
+        for (const secret of [...secrets, secretStandIn])
+          expect(withoutSecrets(text.split('§').join(secret))).to.equal(text.replaceAll('§', secretStandIn));
+      });
+
+  it('are replaced with all their quoted parts', () => {
+    expect(withoutSecrets("ipmitool -P 'it'\\''s a hush' -k $'a hush' on")).to.equal(
+      `ipmitool -P '${secretStandIn}' -k ${secretStandIn} on`,
+    );
+  });
+
+  for (const text of [
+    'sudo -u postgres mkdir -p data',
+    'ssh -l root -p 2222 peer',
+    'start-stop-daemon -u app -p /run/app.pid',
+    'docker run -u 1000:1000 -p 80:80 a; chpst -u app:app b',
+    'date -u +%H:%M; date -u "+%F %T"',
+    'mysql -p orders',
+    'pg_dump --no-password orders',
+    'crm_attribute -n standby -v on',
+    'key 1 file:/etc/keepalived/keys/a\nactive_key 1',
+    '<nvpair value="--password " name="options"/><nvpair name="a" value="mysql -p"/><b c="d"/>',
+    'pcs cluster setup a b totem token=3000; : ${TOKEN:=3000}',
+  ])
+    it(`are not in ${text}`, () => {
+      expect(withoutSecrets(text)).to.equal(text);
+    });
+
+  it('are searched in a time that grows with the length of the text, not with its square', () => {
+    const starts = [
+      'pass=<',
+      'pass={{',
+      'user=',
+      '<nvpair ',
+      'shared-secret',
+      '-u "a:',
+      '${pass:-',
+      ' ',
+      '-u a ',
+    ];
+    const more = [
+      '-----BEGIN PRIVATE KEY-----',
+      'curl -u ',
+      'echo ',
+      ';',
+      '"--pass=',
+      'key 1 ',
+      '\n',
+      '://a:',
+    ];
+    const cpuTime = (text: string): number => {
+      const before = process.cpuUsage();
+      withoutSecrets(text);
+      return process.cpuUsage(before).user;
+    };
+    for (const start of [...starts, ...more]) {
+      const textOf = (length: number): string => start.repeat(length / start.length);
+      // Sixteen times the text would take 256 times as long. The constant covers the clock's resolution.
+      expect(cpuTime(textOf(320_000)), start).to.be.below(64 * (cpuTime(textOf(20_000)) + 10_000));
+    }
+  }).timeout(300_000);
 });
 
 describe('a file with a key', () => {

@@ -1,0 +1,29 @@
+import { unlessThrows } from '../../util/errors.ts';
+import { parseScript } from './parse.ts';
+
+const expansionTypes = ['SimpleExpansion', 'ParameterExpansion', 'CommandExpansion', 'ArithmeticExpansion'];
+
+/**
+ * Returns the position of each `$` and backtick that the shell expands. That excludes comments, single
+ * quotes, and here-documents with a quoted delimiter. If the script is nested too deeply, there are none.
+ */
+export function expansionsIn(script: string): number[] {
+  return /[$`]/.test(script) ? (unlessThrows(() => parsedExpansionsIn(script)) ?? []) : [];
+}
+
+function parsedExpansionsIn(script: string): number[] {
+  const written = script.split('\n');
+  const { tree, lines, lineAt } = parseScript(written.map((text, line) => ({ text, line })));
+  // The parser has not seen prompts and prose, which shifts all positions after them.
+  let removed = 0;
+  const shifts = written.map((text, n) => (removed += text.length - (lines[n]?.length ?? 0)));
+  const positions: number[] = [];
+  // The parser fills in parts of the tree only when they are read, which JSON.stringify does.
+  JSON.stringify(tree, (_key, node: { type?: string; pos?: number } | null | undefined) => {
+    if (node?.pos !== undefined && expansionTypes.includes(node.type ?? ''))
+      positions.push(node.pos + (shifts[lineAt(node.pos)] ?? 0));
+    // Leave out the texts, which each level of nesting would repeat.
+    return typeof node === 'object' ? node : undefined;
+  });
+  return positions;
+}
