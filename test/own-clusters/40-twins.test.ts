@@ -59,7 +59,7 @@ describe('hard-halt on twins [long]', () => {
 
   it('gives the same twin again from what lab collect finds on its servers', async () => {
     const command = `${process.execPath} ${join(import.meta.dirname, '../../bin/lab.js')} ssh --name heartbeat-nfs`;
-    const bin = folderWith({ ssh: `#!/bin/sh\nexec ${command} "$2" -- "$3"\n` });
+    const bin = folderWith({ ssh: `#!/bin/sh\nshift $(($# - 2))\nexec ${command} "$1" -- "$2"\n` });
     chmodSync(join(bin, 'ssh'), 0o755);
     const env = { PATH: `${bin}:${process.env['PATH'] ?? ''}` };
     await execa(

@@ -2,6 +2,7 @@ import { normalize } from 'node:path/posix';
 import { HostError, InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts';
 import { guestProgram } from '../../util/programs/guest-program.ts';
 import { lastLines, runProgram } from '../../util/programs/run-program.ts';
+import { plainCommandOptions } from '../../util/programs/ssh-options.ts';
 import { kindOf } from './file-kinds.ts';
 import { maskFor } from './file-secrets.ts';
 
@@ -47,7 +48,7 @@ export function folderOfServer(destination: string): string {
  */
 export async function readServer(destination: string, { sudo, env, signal }: Access): Promise<ServerFile[]> {
   const input = guestProgram(new URL('read-server.sh', import.meta.url));
-  const words = ['-T', destination, `cd / && ${sudo ? 'sudo -n ' : ''}sh -s`];
+  const words = [...plainCommandOptions, destination, `cd / && ${sudo ? 'sudo -n ' : ''}sh -s`];
   const result = await runProgram('ssh', words, { input, env, signal, timeoutMs, endWith: 'TERM' });
   if (!result.succeeded)
     throw new HostError(

@@ -29,6 +29,8 @@ const server = {
   'var/lib/pacemaker/cib/cib.xml': '<nvpair id="a" name="passwd" value="do-not-keep"/>\n',
 };
 
+const skipOptions = 'shift; while [ "$1" = -o ]; do OPTIONS="$OPTIONS -o $2"; shift 2; done; set -- -T "$@"';
+
 /**
  * Runs lab collect with an ssh that runs this shell script instead. By default, it runs the command in an
  * imitated server.
@@ -40,7 +42,8 @@ async function collectIn(
 ) {
   const files = {
     ...Object.fromEntries(Object.entries(server).map(([path, text]) => [`server/${path}`, text])),
-    'bin/ssh': `#!/bin/sh\nSERVER='${folder}/server'; echo "$@" >>'${folder}/calls'\n${ssh}\n`,
+    // The script gets `-T` as $1, the host as $2, and the command as $3. $OPTIONS has the other options.
+    'bin/ssh': `#!/bin/sh\n${skipOptions}\nSERVER='${folder}/server'; echo "$@" >>'${folder}/calls'\n${ssh}\n`,
     'bin/sudo': '#!/bin/sh\nshift; exec "$@"\n',
   };
   for (const [path, text] of Object.entries(files)) {
@@ -205,6 +208,18 @@ describe('lab collect', () => {
         differentSecrets: [secret],
         uncomparedSecrets: [{ ...secret, notFoundOn: ['c'] }],
       });
+    }));
+
+  it('overrides the settings for an interactive login', () =>
+    inFolder(async (folder) => {
+      await put(folder, { config: 'RemoteCommand exec bash -l\nRequestTTY force\nLocalForward 8080 a:80\n' });
+      // With -G, the real ssh only prints its settings.
+      const ssh = `PATH=\${PATH#*:} ssh -G -F "$SERVER/../config" $OPTIONS "$@" >"$SERVER/../settings" &&`;
+      const { code, stderr } = await collectIn(folder, ['one'], `set -f; ${ssh} cd "$SERVER" && sh -s`);
+      expect(code, stderr).to.equal(0);
+      expect(readFileSync(join(folder, 'settings'), 'utf8')).not.to.match(
+        /^(?:remotecommand exec|requesttty force|localforward)/m,
+      );
     }));
 
   it('follows the includes of DRBD', () =>
