@@ -21,7 +21,7 @@ export interface OwnCluster {
   /** What `lab` ignored because it cannot change the result of the audit, with the reason. */
   skipped: Line[];
   /** What `lab` could not check, although it may change the result of the audit. */
-  unchecked: Line[];
+  unchecked: Collected['unchecked'];
   /** The given files that are not cluster configuration, e.g. logs. */
   others: Collected['others'];
   reactorFiles: Collected['reactorFiles'];

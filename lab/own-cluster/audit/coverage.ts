@@ -14,11 +14,12 @@ import { idleSources } from './unused-files.ts';
 import { groupBy } from '../../util/group-by.ts';
 
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
+const addByHandRemedy = "'lab collect' did not copy this. If the servers have it, add it to the folder.";
 const simulationRemedy =
   "On a server, 'crm_simulate --live-check --simulate --node-fail <node>' shows what Pacemaker would do.";
 const replicationRemedy = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
 
-function notChecked({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
+function notChecked({ text, at }: Line, remedy: string): AuditFinding {
   return finding('not-checked', 'warning', at, {
     message: asSentence(text),
     consequence: 'The audit may have missed problems there.',
@@ -32,7 +33,9 @@ export function unparsedParts(cluster: OwnCluster): AuditFinding[] {
   const placeholders = cluster.placeholders.filter(({ at }) => !idleFiles.has(at.file));
   return [
     ...unread.map(({ at, reason, hint }) => notChecked({ text: reason, at }, asSentence(hint ?? ''))),
-    ...unchecked.map((each) => notChecked(each, `Audit the live configuration; ${collectHint}.`)),
+    ...unchecked.map((each) =>
+      notChecked(each, each.remedy ?? `Audit the live configuration; ${collectHint}.`),
+    ),
     ...[...groupBy(placeholders, ({ at }) => at.file).values()].map((inFile) => {
       const all = [...new Set(inFile.map(({ text }) => text))];
       return finding('placeholder', 'warning', inFile[0].at, {
@@ -54,8 +57,10 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
     configuration.cib?.source.file ?? resources[0]?.at.file ?? configuration.sources[0]?.file ?? '.',
   );
   const whyUnreliable = simulations?.whyUnreliable;
+  // Such a cluster needs no other manager, and each file of drbd-reactor has its own finding.
+  const isLeftToReactor = managerOf(configuration) === undefined && cluster.reactorFiles.length > 0;
   const gaps: Gap[] = [
-    ...missingOfManager(configuration, resources).map((text) => ({ text, at })),
+    ...(isLeftToReactor ? [] : missingOfManager(configuration, resources)).map((text) => ({ text, at })),
     ...(isWitness(configuration, cluster) ? [] : undefinedReplica(configuration, resources)),
     ...unusedReplica(configuration, resources),
     ...missingExports(configuration),
@@ -72,7 +77,8 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
     ...ownReplication(configuration),
     ...unansweredAgents(configuration),
   ];
-  return gaps.map((gap) => notChecked(gap, gap.remedy));
+  const remedy = isCollected(configuration) ? addByHandRemedy : addFilesRemedy;
+  return gaps.map((gap) => notChecked(gap, gap.remedy ?? remedy));
 };
 
 function missingOfManager(configuration: Configuration, resources: readonly Resource[]): string[] {

@@ -32,7 +32,7 @@ export interface Collected {
    */
   others: { file: string; content: string }[];
   /** Parts of the configuration that affect the cluster, but that lab cannot check from these files. */
-  unchecked: Line[];
+  unchecked: (Line & { remedy?: string })[];
   /** Files that are named like a configuration file, but are empty, binary, or a broken link. */
   unread: UnreadableError[];
   /** The files with which drbd-reactor manages a service. */
@@ -80,6 +80,7 @@ export async function collect(path: string): Promise<Collected> {
   const reactorGaps = collected.reactorFiles.map((file) => ({
     text: 'drbd-reactor manages a service, and lab does not check its files',
     at: firstLineOf(file),
+    remedy: "Review this file yourself. To test the running cluster, use 'lab measure'.",
   }));
   const unchecked = [...reactorGaps, ...(scripts?.unchecked ?? [])];
   return { ...collected, ...scripts, unchecked, secrets: comparedSecrets(collected.sources, texts) };

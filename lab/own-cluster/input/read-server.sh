@@ -34,6 +34,47 @@ copy() {
 keepalived_includes() { sed -n 's/^[[:space:]]*include[rmwba]\{0,1\}[[:space:]]\{1,\}"\{0,1\}\([^"[:space:]]*\).*/\1/p'; }
 drbd_includes() { sed 's/#.*//' | tr '\n' ' ' | tr ';}' '\n' | sed -nE 's/^[[:space:]]*include[[:space:]]*("([^"]*)"|([^[:space:]]+)).*/\2\3/p'; }
 
+# Programs, keys and data are no scripts. One that may not be read is left out, and the audit reports it as missing.
+is_script() {
+  [ -f "$1" ] && [ -r "$1" ] || return
+  case $1 in
+  */../*) return 1 ;;
+  *.sh) ;;
+  *) [ "$(head -c 2 "$1" | tr -d '\0')" = '#!' ] || return ;;
+  esac
+  [ "$(head -c 1048576 "$1" | tr -d '\0' | wc -c)" -eq "$(wc -c <"$1")" ]
+}
+
+paths_in() { grep -oE '[A-Za-z0-9_./+-]+'; }
+# The scripts of the system, such as /usr/sbin/service, are left out.
+called_scripts() {
+  sed 's/[#!].*//' | grep -E '(^|[[:space:]{])(notify[a-z_]*|(startup_|shutdown_)?script)[[:space:]]' | paths_in |
+    grep '^/' | sed -E '/\.sh$/!{ /^\/(usr\/)?s?bin\/|^\/etc\/init\.d\//d; }'
+}
+helper_scripts() { sed -E 's/(^|[[:space:]])#.*//' | paths_in | grep -E '\.sh$|^/(etc/keepalived|usr/local/s?bin)/'; }
+
+# Copies the scripts that the file $1 of keepalived calls, and the scripts that these name in turn.
+copy_scripts() (
+  set -f
+  unset IFS
+  seen=' '
+  # shellcheck disable=SC2046 # The paths contain no spaces.
+  set -- $(called_scripts <"$1")
+  while [ $# -gt 0 ]; do
+    script=$1
+    shift
+    case $seen in *" $script "*) continue ;; esac
+    seen="$seen$script "
+    is_script ".$script" || continue
+    copy ".$script"
+    for helper in $(helper_scripts <".$script"); do
+      # The path may begin with a variable, so also look beside the script.
+      set -- "$@" "${script%/*}/${helper##*/}"
+      case $helper in /*) set -- "$@" "$helper" ;; esac
+    done
+  done
+)
+
 # Copies the files that match the pattern $1, and the includes that the function $2 finds in them. $3 is the depth, which ends a loop.
 copy_all() (
   set +f
@@ -42,6 +83,7 @@ copy_all() (
   for file in $1; do
     copy "$file"
     if [ $# = 1 ] || ! [ -f "$file" ] || [ "$3" -ge 5 ]; then continue; fi
+    if [ "$2" = keepalived_includes ]; then copy_scripts "$file" || exit; fi
     "$2" <"$file" | grep . | while read -r pattern; do
       case $pattern in /*) pattern=.$pattern ;; *) pattern=${file%/*}/$pattern ;; esac
       copy_all "$pattern" "$2" $(($3 + 1)) || exit
@@ -54,7 +96,7 @@ for files in etc/ha.d/ha.cf etc/ha.d/haresources etc/corosync/corosync.conf var/
   etc/drbd.d/*.res etc/drbd.d/*.conf etc/exports etc/exports.d/*.exports etc/nfs.conf etc/nfs.conf.d/*.conf \
   etc/sysconfig/nfs etc/tgt/targets.conf etc/tgt/conf.d/*.conf etc/hosts etc/sysconfig/sbd etc/default/sbd \
   var/lib/linstor.d/*.res var/lib/linstor.d/*.conf etc/keepalived/*.sh etc/systemd/system/nfs-server.service.d/*.conf \
-  etc/lvm/lvm.conf etc/lvm/lvmlocal.conf; do
+  etc/lvm/lvm.conf etc/lvm/lvmlocal.conf var/lib/heartbeat/crm/cib.xml etc/drbd-reactor.toml etc/drbd-reactor.d/*.toml; do
   copy_all "$files" || exit
 done
 copy_all etc/drbd.conf drbd_includes 0 || exit

@@ -212,14 +212,41 @@ describe('lab collect', () => {
 
   it('overrides the settings for an interactive login', () =>
     inFolder(async (folder) => {
-      await put(folder, { config: 'RemoteCommand exec bash -l\nRequestTTY force\nLocalForward 8080 a:80\n' });
-      // With -G, the real ssh only prints its settings.
-      const ssh = `PATH=\${PATH#*:} ssh -G -F "$SERVER/../config" $OPTIONS "$@" >"$SERVER/../settings" &&`;
-      const { code, stderr } = await collectIn(folder, ['one'], `set -f; ${ssh} cd "$SERVER" && sh -s`);
-      expect(code, stderr).to.equal(0);
-      expect(readFileSync(join(folder, 'settings'), 'utf8')).not.to.match(
-        /^(?:remotecommand exec|requesttty force|localforward)/m,
-      );
+      const { stderr } = await collectIn(folder, ['one'], 'echo "$OPTIONS" >&2; exit 255');
+      expect(stderr).to.include('-o RemoteCommand=none').and.include('-o StdinNull=no');
+    }));
+
+  it('copies the files of drbd-reactor, and the scripts that keepalived needs', () =>
+    inFolder(async (folder) => {
+      const wanted = {
+        [conf]:
+          'include more.conf\nnotify "/usr/bin/env /opt/ha/notify /opt/ha/key"\n# script /opt/ha/old.sh\n',
+        'etc/keepalived/more.conf': 'vrrp_script a { script "/opt/binary" }\nscript /usr/sbin/service\n',
+        'etc/drbd-reactor.toml': '',
+        'etc/drbd-reactor.d/web.toml': '[[promoter]]\nstart = ["ocf:heartbeat:a b password=hush"]\n',
+        'var/lib/heartbeat/crm/cib.xml': '<cib/>',
+        'opt/ha/notify': '#!/bin/sh\n. "$(dirname "$0")/common.sh"\n/usr/local/bin/promote\n',
+        'opt/ha/common.sh': '. /srv/more.sh; . /opt/ha/common.sh; cat /etc/keepalived/key',
+        'srv/more.sh': 'ipmitool -P hush',
+        'usr/local/bin/promote': '#!/bin/sh\n',
+      };
+      await put(join(folder, 'one'), {
+        ...wanted,
+        'opt/ha/key': 'hush',
+        'etc/keepalived/key': 'hush',
+        'opt/ha/old.sh': '',
+        'opt/binary': '#!/bin/sh\n\0',
+        'usr/sbin/service': '#!/bin/sh\n',
+      });
+      const { stdout, stderr } = await collectIn(folder, ['one', '--json'], `${inOwnFolder} sh -s`);
+      const { servers } = JSON.parse(stdout) as { servers: { files: string[] }[] };
+      expect(servers[0]?.files, stderr).to.have.members([
+        ...Object.keys(wanted),
+        'etc/hostname',
+        'packages.txt',
+      ]);
+      for (const file of Object.keys(wanted))
+        expect(readFileSync(join(folder, 'my-cluster/one', file), 'utf8')).not.to.include('hush');
     }));
 
   it('follows the includes of DRBD', () =>

@@ -260,6 +260,12 @@ describe("a twin and the user's input", function () {
     });
   });
 
+  it('gives auth_hmac a made-up key of the length that keepalived needs', async () => {
+    const block = 'auth_hmac {\n key 1 hex:feedc0de\n }\n virtual_router_id';
+    const { file } = await twin(edited(keepalived, 'keepalived.conf', 'virtual_router_id', block));
+    expect(file('ash', 'keepalived.conf')).to.match(/key 1 replaced-by-lab-{17}\n/);
+  });
+
   describe('drbd-reactor', () => {
     const replica = { 'files.res': keepalived['files.res'] ?? '' };
 
