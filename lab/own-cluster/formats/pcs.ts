@@ -4,6 +4,7 @@ import { argumentsOf, textsOf, type ShellCommand } from '../shell/command.ts';
 import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../shell/left-out.ts';
 import type { Line, Place, Source } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
+import { withoutSecretsOfScript } from '../input/file-secrets.ts';
 import { isSecretName, secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
 import { readSetup, type PcsSetup } from './pcs-setup.ts';
 
@@ -40,9 +41,11 @@ export function readPcsScript(source: Source): PcsScript {
   const { file } = source;
   const whole = scriptOf(source);
   const running = whole.commands.filter((each) => each.program === 'pcs' && actsOnCluster(each));
+  const mask = withoutSecretsOfScript(source.text);
+  const masked = running.map((each) => withoutSecretWords(each, mask));
   const script: PcsScript = {
     commands: [],
-    lines: running.flatMap((each) => expandedLines(each, file)),
+    lines: masked.flatMap((each) => expandedLines(each, file)),
     setup: undefined,
     mayChangeCorosync: whole.commands.some(
       (each) => each.runs !== 'never' && changesCorosync.test(textsOf(each.words).join(' ')),
@@ -52,9 +55,20 @@ export function readPcsScript(source: Source): PcsScript {
     leftOut: leftOutOf(file, whole, new Set(running)),
     placeholders: [],
   };
-  for (const command of running.filter(changesCluster))
+  for (const command of masked.filter(changesCluster))
     addCommand(command, { file, line: command.line }, script);
   return script;
+}
+
+/** A variable or an argument may have carried a secret here, under a name that did not give it away. */
+function withoutSecretWords(command: ShellCommand, mask: (text: string) => string): ShellCommand {
+  const publicText = (text: string): string => {
+    const masked = mask(text);
+    const [name = ''] = text.split('=', 1);
+    // The shell has removed the quotes, so the secret is the whole rest of the word.
+    return masked !== text && isSecretName(name) ? `${name}=${secretStandIn}` : masked;
+  };
+  return { ...command, words: command.words.map((word) => ({ ...word, text: publicText(word.text) })) };
 }
 
 function expandedLines({ words }: ShellCommand, file: string): Line[] {
@@ -74,8 +88,7 @@ function addCommand(shellCommand: ShellCommand, at: Place, script: PcsScript): v
   }
   const [unknown] = given.join(' ').match(unexpandedVariable) ?? [];
   if (unknown !== undefined) script.placeholders.push({ text: unknown, at });
-  // A variable or an argument may have carried a secret here, under a name that did not give it away.
-  const words = given.map((word) => publicWord(withMadeUpValues(word)));
+  const words = given.map((word) => withoutSecrets(withMadeUpValues(word)));
   const command = words.join(' ');
   if (command.startsWith('cluster setup')) {
     script.setup = readSetup(words.slice(2), at);
@@ -86,12 +99,6 @@ function addCommand(shellCommand: ShellCommand, at: Place, script: PcsScript): v
     if (cibFile !== undefined && !unpushed.has(cibFile)) unpushed.set(cibFile, at);
     script.commands.push({ words: inCurrentSyntax(words), at });
   } else script.skipped.push({ text: `pcs ${words.slice(0, 2).join(' ')}`, at });
-}
-
-/** The shell has removed the quotes, so the value of a secret is the whole rest of the word. */
-function publicWord(word: string): string {
-  const [, name = ''] = /^([\w.-]+)=(?!\d*$)/.exec(word) ?? [];
-  return isSecretName(name) ? `${name}=${secretStandIn}` : withoutSecrets(word);
 }
 
 function withMadeUpValues(word: string): string {

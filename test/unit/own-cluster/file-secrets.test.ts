@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { readPcsScript } from '../../../lab/own-cluster/formats/pcs.ts';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
 import { writeFiles } from '../../../lab/util/files/files.ts';
 import { secretStandIn } from '../../../lab/util/text/secrets.ts';
@@ -60,6 +61,13 @@ describe('a $ in the place of a secret', () => {
         for (const [path, text] of Object.entries(files))
           expect(texts[path]).to.equal(text.replace(/«.*?»/g, secretStandIn));
       }));
+
+  it('is a password if a function passes it to pcs from single quotes', () => {
+    const text = `add() { pcs stonith create a b passwd="$1"; }\nadd '$hush'\nadd 'a hush'\nadd "$GIVEN"`;
+    const script = readPcsScript({ file: 'a.sh', kind: 'pcs', text });
+    expect(JSON.stringify(script)).not.to.include('hush');
+    expect(script.placeholders.map((each) => each.text)).to.deep.equal(['$GIVEN']);
+  });
 
   it('is a variable in a file that a script writes only if the script expands it', () =>
     inFolder(async (folder) => {
