@@ -1,6 +1,6 @@
 import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
-import { include } from '../formats/keepalived.ts';
+import { include } from '../formats/keepalived-includes.ts';
 import { collectHint } from '../input/collect.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, valueOf, type Line } from '../source.ts';

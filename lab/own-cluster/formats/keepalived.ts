@@ -1,19 +1,10 @@
 import { isIPv4 } from 'node:net';
-import { dirname, join, relative } from 'node:path/posix';
 import type { Resource } from '../cluster.ts';
-import {
-  optionOf,
-  placeText,
-  valueOf,
-  linesOf,
-  type Line,
-  type Option,
-  type Place,
-  type Source,
-} from '../source.ts';
+import { optionOf, placeText, valueOf, type Line, type Option, type Place, type Source } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { ResourceLine } from './heartbeat.ts';
 import { blocksOf, entriesOf, sectionsOf, subjectOf, type Section } from './keepalived-blocks.ts';
+import { joinKeepalived } from './keepalived-includes.ts';
 import { callsOf, type CalledScript } from './keepalived-scripts.ts';
 import type { Started, Unchecked } from './notify-scripts.ts';
 
@@ -53,29 +44,6 @@ export interface Instance extends ResourceLine {
   section: Section;
   /** The vrrp_sync_group that lists it. */
   group: Section | undefined;
-}
-
-type Text = Pick<Source, 'file' | 'text'>;
-
-export const include = /^\s*include[rmwba]?\s+"?([^"\s]+)/;
-
-/**
- * Returns the lines of keepalived.conf with its includes expanded. An include that matches no file is left in
- * place.
- */
-export function joinKeepalived(root: Text, among: readonly Text[], chain: readonly Text[] = [root]): Line[] {
-  return linesOf(chain.at(-1) ?? root).flatMap((line) => {
-    const [, pattern] = include.exec(line.text) ?? [];
-    if (pattern === undefined) return line;
-    const path = pattern.startsWith('/')
-      ? join(dirname(root.file), relative('/etc/keepalived', pattern))
-      : join(dirname(line.at.file), pattern);
-    const wanted = new RegExp(
-      `^${path.replace(/[^\w/-]/g, (character) => ({ '*': '[^/]*', '?': '[^/]' })[character] ?? `\\${character}`)}$`,
-    );
-    const found = among.filter(({ file }) => wanted.test(file) && !chain.some((each) => each.file === file));
-    return found.length === 0 ? line : found.flatMap((each) => joinKeepalived(root, among, [...chain, each]));
-  });
 }
 
 /** @param copied the user's scripts, and the files that keepalived.conf may include */

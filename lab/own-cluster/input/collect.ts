@@ -3,7 +3,7 @@ import { encodingOf } from '../../util/input/config-file.ts';
 import { count, listed } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { joinKeepalived } from '../formats/keepalived.ts';
+import { joinKeepalived } from '../formats/keepalived-includes.ts';
 import { firstLineOf, unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
 import { byServer } from '../choose-sources.ts';
 import { compareSecrets, type ComparedSecret } from './compare-secrets.ts';

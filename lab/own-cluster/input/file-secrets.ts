@@ -2,7 +2,7 @@
 // that reads the file.
 import { secretVariablesIn, withoutSecrets } from '../../util/text/secrets.ts';
 import { parametersOf, parameterUse } from '../formats/keepalived-blocks.ts';
-import { joinKeepalived } from '../formats/keepalived.ts';
+import { joinKeepalived } from '../formats/keepalived-includes.ts';
 import { expansionsIn } from '../shell/expansions.ts';
 import type { Source } from '../source.ts';
 import { kindOf } from './file-kinds.ts';
