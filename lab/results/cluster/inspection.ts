@@ -78,7 +78,7 @@ export const Proof = z.strictObject({
 });
 export type Proof = z.infer<typeof Proof>;
 
-/** What the machines reported at one moment. Passwords and other secrets are replaced. */
+/** What the machines reported at one moment. The secrets that lab recognises are replaced. */
 export const Inspection = z.strictObject({
   /** By machine. A machine is absent if it was down, or did not answer. */
   machines: z.record(z.string(), Answers),
