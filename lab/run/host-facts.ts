@@ -7,7 +7,7 @@ import { readOrEmpty } from '../util/files/files.ts';
  * changes all plans. In virtual time such a change shifts the timing of every fault, and a night must not
  * blame the cluster for the difference.
  */
-export const observerVersion = 8;
+export const observerVersion = 9;
 
 /**
  * Returns a function to call at the end of the run. It returns facts about this host, and how busy it was.
