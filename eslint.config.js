@@ -14,7 +14,7 @@ export const mayImport = {
     'lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack',
   'lab/scenario.ts':
     'lab/check.ts lab/fault.ts lab/stack/plans lab/provider.ts lab/results lab/stack lab/stack.ts lab/results/state',
-  'lab/fault.ts': 'lab/provider.ts',
+  'lab/fault.ts': 'lab/provider.ts lab/results',
   'lab/check.ts': 'lab/results lab/util',
   'lab/probe.ts': 'lab/provider.ts lab/results lab/stack.ts',
   'lab/provider.ts': 'lab/machines/fabric lab/machines lab/machines/platforms lab/util',

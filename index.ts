@@ -7,6 +7,7 @@ export type { Check, Judgement } from './lab/check.ts';
 export type { Fault, FaultContext, Proof } from './lab/fault.ts';
 export type { Edition, Plan, PlanSection, PlanStep, SettingValue } from './lab/stack/plans/plan.ts';
 export type { Capability, Lab } from './lab/provider.ts';
+export type { FaultEffects } from './lab/results/events/fault-effects.ts';
 export type { RunRecord } from './lab/results/record.ts';
 export type { AwaitedEvent, AwaitedState, Look, Scenario, Stage, WindowRequest } from './lab/scenario.ts';
 export type { ClusterState, ServerState } from './lab/results/state/cluster-state.ts';

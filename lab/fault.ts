@@ -1,4 +1,5 @@
 import type { Capability, Lab } from './provider.ts';
+import type { FaultEffects } from './results/events/fault-effects.ts';
 
 /** Time limit for the boot of a node after a fault. */
 export const bootTimeoutMs = 600_000;
@@ -47,6 +48,8 @@ export interface Fault {
   readonly name: string;
   /** A noun phrase for messages such as "inject TITLE on nfs01", e.g. "halt -f". */
   readonly title: string;
+  /** What it does to the node. Checks and causes go by this, and never by the name. */
+  readonly effects?: FaultEffects;
   /** What the provider must support. */
   readonly needs: readonly Capability[];
   /**
@@ -59,10 +62,6 @@ export interface Fault {
    * first.
    */
   readonly healsInside?: true;
-  /** True if the fault only slows something down. */
-  readonly onlySlows?: boolean;
-  /** The latency that the fault adds to each disk request. */
-  readonly latencyMs?: number;
   /** Injects the fault, and returns without waiting for its effect. */
   inject(context: FaultContext): Promise<void>;
   /**

@@ -12,7 +12,8 @@ export const loadWorks: Check = {
     const loads = applications.filter(({ kind }) => kind !== 'own');
     const outputs = loads.flatMap(({ failures }) => failures.map(({ output }) => output));
     const mayFail =
-      faults.some(({ name }) => name === 'disk-full') && outputs.every((text) => /No space left/.test(text));
+      faults.some(({ effects }) => effects?.disk === 'full') &&
+      outputs.every((text) => /No space left/.test(text));
     return judgeCalls('the load', loads, record, { mayFail, problems: [], extraFacts: [] });
   },
 };

@@ -15,7 +15,7 @@ export const noFailedOperation: Check = {
     if (clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
     const facts = {
       lock: locks?.outcome ?? null,
-      diskWasFull: faults.some(({ name }) => name === 'disk-full'),
+      diskWasFull: faults.some(({ effects }) => effects?.disk === 'full'),
     };
     const harmful = ({ errors, workload }: ClientResult): ClientResult['errors'] =>
       harmfulErrors(errors, { ...facts, workload });

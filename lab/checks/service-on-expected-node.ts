@@ -3,6 +3,7 @@ import type { RunRecord } from '../results/record.ts';
 import { runOf } from '../explain/evidence/run.ts';
 import { happeningsOf } from '../explain/story/happenings.ts';
 import { isTrouble } from '../explain/story/story-line.ts';
+import { hitsFencing } from '../results/events/fault-effects.ts';
 
 /**
  * Checks that the service ends up on the server that the scenario and the settings predict, and only there.
@@ -27,12 +28,12 @@ export const serviceOnExpectedNode: Check = {
  * Returns `unknown` if a fenced server rebooted and resumed the service itself, because no takeover was
  * tested. Exceptions:
  * - a power cut, after which the server stays down until the scenario powers it on;
- * - several different faults, which may leave no server able to take over. `fence-device` is not counted: it
- *   just adds a delay.
+ * - several different faults, which may leave no server able to take over. A fault of the fence
+ *   device is not counted: it just adds a delay.
  */
 function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord): Judgement | undefined {
-  const [first, ...more] = faults.filter(({ name }) => name !== 'fence-device');
-  if (first === undefined || first.name === 'power-off') return undefined;
+  const [first, ...more] = faults.filter(({ effects }) => !hitsFencing(effects));
+  if (first === undefined || first.effects?.power === 'off') return undefined;
   const { name, node } = first;
   const isFenced = events.some(
     ({ kind, subject }) => (kind === 'fenced' || kind === 'reset-itself') && subject === node,

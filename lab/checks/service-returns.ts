@@ -4,6 +4,7 @@ import { isCurrent, runningServers, serversInWords } from '../results/state/clus
 import { historyOf, periodsOf } from '../results/state/history.ts';
 import { loopUntilRepair } from '../results/state/loop-at-repair.ts';
 import { takenDownByCluster } from '../results/state/owed-service.ts';
+import { hitsFencing } from '../results/events/fault-effects.ts';
 
 /**
  * Fails if the service was still down, or kept restarting, when lab began its final repair, although a server
@@ -27,9 +28,7 @@ export const serviceReturns: Check = {
       ...runningServers(state, (server) => isCurrent(server, startMs)),
       ...takenDownByCluster(history, atRepair, startMs),
     ];
-    const able = withCurrentData.find((name) =>
-      state.servers[name]?.faults.every((fault) => fault === 'fence-device'),
-    );
+    const able = withCurrentData.find((name) => state.servers[name]?.effects.every(hitsFencing));
     const servers = serversInWords(state);
     if (able === undefined) {
       const message = `the outage lasted until lab's repair, but no server had current data and no fault (${servers})`;

@@ -23,6 +23,7 @@ export function cpuLimit(percent: number, limits?: FaultTimeLimits): Fault {
     {
       name: 'cpu-limit',
       title: `limit of ${percent} % CPU time`,
+      effects: { silences: true },
       id: 'cpu-limit',
       inject: [
         // lab's monitors also run inside a service. Move them out of the limited slice, so that they still

@@ -25,6 +25,7 @@ export function diskFull(mountPoint: string, limits?: FaultTimeLimits): Fault {
     {
       name: 'disk-full',
       title: `full file system ${mountPoint}`,
+      effects: { disk: 'full', blocksClients: true },
       id: `disk-full-${crc32(mountPoint).toString(16)}`,
       outlastsBoot: true,
       // Allocates ever smaller pieces, until not even one block of 4 KiB is free.

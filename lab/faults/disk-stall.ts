@@ -21,6 +21,7 @@ export function diskStall(disk: string, limits?: FaultTimeLimits): Fault {
     {
       name: 'disk-stall',
       title: `hanging disk ${disk}`,
+      effects: { disk: 'hangs', blocksClients: true },
       id,
       inject: `dmsetup suspend --noflush --nolockfs ${name}`,
       heal: `[ ${state} != Suspended ] || dmsetup resume ${name}`,

@@ -18,10 +18,11 @@ export function fenceDevice(
   const lines = devices.map((device) => fenceBehaviourLine(device, behaviour));
   const wanted = fenceBehaviourLine('', behaviour).trim().split(' ');
   const command = `${fenceAgentPath} --action=behaviour --name=${shellQuote(devices[0] ?? '*')}`;
-  const fault = guestFault(
+  return guestFault(
     {
       name: 'fence-device',
       title: `${behaviour.fails === true ? 'failure' : 'delay'} of ${devices[0] === '*' ? 'the fence device' : devices.join(' and ')}`,
+      effects: { fencing: behaviour.fails === true ? 'fails' : 'slow' },
       id,
       mustRun: { what: 'a fence agent', command: `test -x ${fenceAgentPath}` },
       inject: `printf %s ${shellQuote(lines.join(''))} >${file}`,
@@ -40,5 +41,4 @@ export function fenceDevice(
     },
     limits,
   );
-  return { ...fault, onlySlows: behaviour.fails !== true };
 }

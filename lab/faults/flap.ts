@@ -32,6 +32,7 @@ export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: Fla
   return {
     name: 'flap',
     title: `flapping link on ${nic}`,
+    effects: { link: 'flapping', blocksClients: true, silences: true },
     needs: ['link'],
 
     inject: async (context) => {

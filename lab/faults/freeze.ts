@@ -11,6 +11,7 @@ export function freeze({ provenWithinMs = 30_000 }: ProofTimeLimit = {}): Fault 
   return {
     name: 'freeze',
     title: 'freeze',
+    effects: { power: 'frozen', blocksClients: true, silences: true },
     needs: ['pause'],
 
     inject: ({ lab, node }) => lab.pause(node),

@@ -15,6 +15,7 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
       {
         name: 'halt',
         title: 'halt -f',
+        effects: { power: 'halted' },
         inject: async ({ lab, node, signal }) => {
           // In the background, so that the command returns before the kernel stops.
           const command = `(sleep 0.2; ${lab.platform.haltNowCommand}) </dev/null >/dev/null 2>&1 &`;

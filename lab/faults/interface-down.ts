@@ -41,6 +41,7 @@ function faultForInterface(name: string, limits: FaultTimeLimits | undefined): F
     {
       name: 'interface-down',
       title: `${name} taken down`,
+      effects: { link: 'down', blocksClients: true, silences: true },
       id,
       inject: [
         `ip -4 -o address show dev ${device} | awk 'NR == 1 { print "address replace", $4, "broadcast + dev", $2 }' > ${restoreFile}`,

@@ -20,6 +20,7 @@ export function killDaemon(
     {
       name: 'kill-daemon',
       title: `SIG${signal} to ${name}`,
+      effects: { kills: name, blocksClients: true },
       id,
       mustRun: { what: name, command: `pgrep -x ${process}` },
       inject: `pgrep -x ${process} > ${pids}\nkill -${signal} $(cat ${pids})`,

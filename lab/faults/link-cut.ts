@@ -16,6 +16,7 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: ProofTimeLimit
   return {
     name: 'link-cut',
     title: `loss of link on ${nic}`,
+    effects: { link: 'unplugged', blocksClients: true, silences: true },
     needs: ['link'],
 
     inject: (context) => setLink(context, 'down'),

@@ -20,7 +20,7 @@ export function partition(between: Between, limits: FaultTimeLimits = {}): Fault
     in: `one-way partition from ${peer}`,
   };
   return rulesFault(
-    { name: 'partition', title: titles[direction] },
+    { name: 'partition', title: titles[direction], effects: { silences: true } },
     ({ node }) => rulesFor(node, between, { kind: 'drop' }),
     'dropped',
     limits,

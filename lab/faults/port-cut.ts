@@ -24,6 +24,7 @@ export function portCut(port: number, limits?: FaultTimeLimits): Fault {
     {
       name: 'port-cut',
       title: `cut of TCP port ${port}`,
+      effects: { blocksClients: true, silences: true },
       id: `port-cut-${port}`,
       inject: `nft -f - <<'RULES'\ntable ${table} {\n${chain('input')}\n${chain('output')}\n}\nRULES`,
       heal: `nft delete table ${table} 2>/dev/null || :`,

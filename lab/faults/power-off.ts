@@ -7,6 +7,7 @@ export function powerOff(limits?: ProofTimeLimit): Fault {
     {
       name: 'power-off',
       title: 'power off',
+      effects: { power: 'off' },
       inject: ({ lab, node }) => lab.power(node, 'off'),
       evidence: async (context, withinMs) => {
         await untilPowerState(context, 'off', withinMs);

@@ -10,6 +10,7 @@ export function reboot({ provenWithinMs = shutdownMs }: ProofTimeLimit = {}): Fa
     {
       name: 'reboot',
       title: 'reboot',
+      effects: { power: 'rebooted' },
       inject: async ({ lab, node, signal }) => {
         // In the background, so that the command ends before its connection does.
         const command = '(sleep 0.2; systemctl reboot) </dev/null >/dev/null 2>&1 &';

@@ -9,6 +9,7 @@ export function reset(limits?: ProofTimeLimit): Fault {
     {
       name: 'reset',
       title: 'reset',
+      effects: { power: 'reset' },
       inject: async ({ lab, node }) => {
         await lab.power(node, 'off');
         wasOff = (await lab.powerState(node)) === 'off';

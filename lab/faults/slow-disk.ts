@@ -10,10 +10,11 @@ import { guestFault } from './parts/guest-fault.ts';
 export function slowDisk(disk: string, latencyMs: number, limits?: FaultTimeLimits): Fault {
   const table = `dmsetup table ${shellQuote(disk)}`;
   const msOf = (output: string): number => 1000 * Number(/ copied, (\S+) s/.exec(output)?.[1]);
-  const fault = guestFault(
+  return guestFault(
     {
       name: 'slow-disk',
       title: `latency of ${latencyMs} ms on ${disk}`,
+      effects: { disk: 'slow', diskLatencyMs: latencyMs },
       ...replaceDmTarget(disk, `slow-disk-${disk}`, `delay $beneath ${Math.ceil(latencyMs)}`),
       proven: {
         until: `reads of ${disk} to be slow`,
@@ -30,5 +31,4 @@ export function slowDisk(disk: string, latencyMs: number, limits?: FaultTimeLimi
     },
     limits,
   );
-  return { ...fault, latencyMs };
 }

@@ -36,7 +36,11 @@ function degraded(
 ): Fault {
   const peer = [between.peer ?? 'all other nodes'].flat().join(' and ');
   return rulesFault(
-    { name: effect.kind, title: `${title} to ${peer}` },
+    {
+      name: effect.kind,
+      title: `${title} to ${peer}`,
+      effects: effect.kind === 'loss' ? { silences: true } : {},
+    },
     ({ node }) => rulesFor(node, between, effect),
     verb,
     limits,

@@ -10,6 +10,7 @@ export function stopService(service: string, limits?: FaultTimeLimits): Fault {
     {
       name: 'stop-service',
       title: `stop of ${service}`,
+      effects: { leavesCluster: true },
       id: `stop-service-${service}`,
       mustRun: { what: service, command: `systemctl is-active --quiet ${unit}` },
       inject: `systemctl stop --no-block ${unit}`,

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { InfrastructureError } from '../util/errors.ts';
 import { reasonOf } from '../util/input/strict-schema.ts';
 import { withNewerDetails } from './migrations/older-details.ts';
+import { withEffectsOfNames } from './migrations/older-effects.ts';
 import { withGuessedFacts } from './migrations/older-facts.ts';
 import { withNewerFields } from './migrations/record-migrations.ts';
 import { recordSchema, RunRecord } from './record.ts';
@@ -19,5 +20,6 @@ export function recordOf(json: unknown, origin: string): RunRecord {
     throw new InfrastructureError(`${origin}: not a valid record: ${reasonOf(parsed.error)}`);
   const storedSchema = version.data?.schema ?? recordSchema;
   const detailed = storedSchema < 10 ? withNewerDetails(parsed.data) : parsed.data;
-  return storedSchema < 13 ? withGuessedFacts(detailed) : detailed;
+  const withEffects = storedSchema < 16 ? withEffectsOfNames(detailed) : detailed;
+  return storedSchema < 13 ? withGuessedFacts(withEffects) : withEffects;
 }

@@ -7,11 +7,12 @@ import { TimelineEvent } from './events/timeline.ts';
 import { TwinFacts } from './cluster/twin-facts.ts';
 import { highest } from './figures.ts';
 import { Measurement, noLimitTerm } from './measurement.ts';
+import { FaultEffects } from './events/fault-effects.ts';
 
 export { Advice, Samples };
 
 /** Version of the record's schema. lab migrates older records and rejects newer ones. */
-export const recordSchema = 15;
+export const recordSchema = 16;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
@@ -174,6 +175,8 @@ export type ClientResult = z.infer<typeof ClientResult>;
 /** What was broken, where and when. */
 export const FaultResult = z.strictObject({
   name: z.string(),
+  /** Absent if the fault states none. */
+  effects: FaultEffects.optional(),
   node: z.string(),
   injectedAt: z.string().nullable(),
   provenAt: z.string().nullable(),

@@ -15,6 +15,7 @@ import { nextState } from '../results/state/next-state.ts';
 import { pause } from '../util/time/wait.ts';
 import type { Journal } from './journal.ts';
 import { watchForLoops } from './loop-watch.ts';
+import { hitsFencing } from '../results/events/fault-effects.ts';
 
 /** The current state of the cluster during a run. Times are on the clock of the run. */
 export interface ClusterWatch {
@@ -192,8 +193,8 @@ function restMsOf(
 }
 
 /** A broken fence device can only hold up fencing, and the server's state shows that. */
-function mayHaveHangingOperation({ faults, downBy }: ServerState): boolean {
-  return faults.some((name) => name !== downBy && name !== 'fence-device');
+function mayHaveHangingOperation({ faults, effects, downBy }: ServerState): boolean {
+  return faults.some((name, n) => name !== downBy && !hitsFencing(effects[n]));
 }
 
 /**

@@ -82,7 +82,9 @@ export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfR
   const isRebootInjected = (node: string): boolean =>
     journal.events.findLast(
       (each) =>
-        each.node === node && each.subject === 'reboot' && /^fault-(?:injected|healed)$/.test(each.kind),
+        each.node === node &&
+        each.effects?.power === 'rebooted' &&
+        /^fault-(?:injected|healed)$/.test(each.kind),
     )?.kind === 'fault-injected';
   return {
     forget,

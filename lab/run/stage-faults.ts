@@ -2,6 +2,8 @@ import { bootTimeoutMs, type Fault, type FaultContext } from '../fault.ts';
 import { labClock } from '../util/time/lab-clock.ts';
 import type { RunningWriter } from '../probe.ts';
 import type { Lab } from '../provider.ts';
+import { FaultEffects } from '../results/events/fault-effects.ts';
+import { reasonOf } from '../util/input/strict-schema.ts';
 import type { FaultResult } from '../results/record.ts';
 import type { Stage } from '../scenario.ts';
 import { LabError, UsageError, messageOf } from '../util/errors.ts';
@@ -75,7 +77,10 @@ export function stageFaults(
     const askedMs = labClock.nowMs();
     const byCluster = await healUnlessEnded(entry, signal);
     const text = byCluster ?? `${fault.title} on ${context.node} ends`;
-    const details = byCluster === undefined ? {} : ({ shows: 'ended-by-cluster' } as const);
+    const details = {
+      ...statedEffects(fault),
+      ...(byCluster !== undefined && { shows: 'ended-by-cluster' as const }),
+    };
     log.noteSince(askedMs, text, 'fault-lifted', context.node, fault.name, details);
     await fault.healed(context);
     noteHealed(entry, `${fault.title} on ${context.node} is healed`);
@@ -84,7 +89,7 @@ export function stageFaults(
 
   const noteHealed = (entry: ActiveFault, text: string): void => {
     [entry.result.healedMs, entry.result.healedAt] = timesNow(journal);
-    log.note(text, 'fault-healed', entry.context.node, entry.fault.name);
+    log.note(text, 'fault-healed', entry.context.node, entry.fault.name, statedEffects(entry.fault));
     active.splice(active.indexOf(entry), 1);
   };
 
@@ -101,11 +106,13 @@ export function stageFaults(
 
   /** Adds the fault to the record, and to the list of active faults, before anything is broken. */
   const begin = async (fault: Fault, node: string): Promise<ActiveFault> => {
+    ensureValidEffects(fault);
     const consoleFromByte = await lab.consoleBytes(node);
     const injectedMs = labClock.nowMs();
     const injectedOnRunMs = round(injectedMs - journal.runStartMs);
     const result: FaultResult = {
       name: fault.name,
+      ...statedEffects(fault),
       node,
       injectedMs: injectedOnRunMs,
       injectedAt: journal.iso(injectedOnRunMs),
@@ -116,17 +123,14 @@ export function stageFaults(
       proof: [],
     };
     const tell: FaultContext['tell'] = (kind, text, askedMs) => {
-      log.noteSince(askedMs, text, kind, node, fault.name);
+      log.noteSince(askedMs, text, kind, node, fault.name, statedEffects(fault));
     };
     const entry = { fault, context: { lab, node, consoleFromByte, signal, tell }, injectedMs, result };
     results.push(result);
     active.push(entry);
     observers.leave(node);
     for (const each of [...writers, ...(applications?.writers ?? [])]) if (each.client === node) each.leave();
-    log.note(`${fault.title} on ${node}`, 'fault-injected', node, fault.name, {
-      ...(fault.onlySlows === true && { shows: 'only-slow' }),
-      ...(fault.latencyMs !== undefined && { value: String(fault.latencyMs) }),
-    });
+    log.note(`${fault.title} on ${node}`, 'fault-injected', node, fault.name, statedEffects(fault));
     return entry;
   };
 
@@ -200,6 +204,21 @@ async function healUnlessEnded(
   const byCluster = await fault.liftedByCluster?.(now, injectedMs);
   if (byCluster === undefined) await fault.heal(now);
   return byCluster;
+}
+
+/** A user's scenario was not type-checked, and a record with unknown effects could not be read again. */
+function ensureValidEffects({ name, effects = {} }: Fault): void {
+  const { error } = FaultEffects.safeParse(effects);
+  if (error === undefined) return;
+  throw new UsageError(
+    `the effects of the fault ${name} are not valid: ${reasonOf(error)}`,
+    `choose from: ${Object.keys(FaultEffects.shape).join(', ')}`,
+  );
+}
+
+/** Returns the field in which the record keeps the effects of a fault, unless it has none. */
+function statedEffects({ effects = {} }: Fault): Pick<FaultResult, 'effects'> {
+  return Object.keys(effects).length === 0 ? {} : { effects };
 }
 
 function timesNow(journal: Journal): [ms: number, at: string] {

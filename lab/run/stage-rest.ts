@@ -77,7 +77,9 @@ export async function untilRest(
       checkedBoots.set(node, boots);
     }
     const state = JSON.stringify(watch.state, (key, value: unknown) => (key === 'behindSinceMs' ? 0 : value));
-    const isFlapping = Object.values(watch.state.servers).some(({ faults }) => faults.includes('flap'));
+    const isFlapping = Object.values(watch.state.servers).some(({ effects }) =>
+      effects.some(({ link }) => link === 'flapping'),
+    );
     if (isFlapping && !seenStates.has(state)) lastNewStateMs = watch.nowMs();
     seenStates.add(state);
     const ignoreChangesAfterMs = isFlapping ? lastNewStateMs : Infinity;

@@ -8,8 +8,8 @@ import { runOf } from '../../lab/explain/evidence/run.ts';
 import { lockCauseOf } from '../../lab/explain/harms/lost-lock.ts';
 import { lossCauseOf } from '../../lab/explain/harms/lost-writes.ts';
 import { outagesOf } from '../../lab/explain/outages.ts';
+import { isCrash } from '../../lab/results/events/fault-effects.ts';
 
-const crashes = ['power-off', 'halt', 'reset'];
 /** A working cluster reacts to a failure within this time of detecting it. */
 const reactionMs = 10_000;
 
@@ -34,7 +34,7 @@ export function factsOf(record: RunRecord) {
   const [sole] = faults.length === 1 ? faults : [];
   const fromMs = sole?.injectedMs ?? 0;
   const toMs = sole?.healedMs ?? record.durationMs;
-  const crashed = crashes.includes(sole?.name ?? '') ? sole?.node : undefined;
+  const crashed = isCrash(sole?.effects) ? sole?.node : undefined;
   const during = (...kinds: EventKind[]) => all(...kinds).filter(({ atMs }) => atMs > fromMs && atMs < toMs);
   return {
     record,
@@ -113,7 +113,7 @@ const staysDown: Evidence = ({ record, sole, stalledMs, during, causes }, about)
   about.length > 0 &&
   record.clients.every(({ service }) => service === undefined) &&
   (causes.includes('refused-connections') ||
-    (sole?.name === 'kill-daemon' &&
+    (sole?.effects?.kills !== undefined &&
       stalledMs > 6 * reactionMs &&
       during('peer-dead', 'token-lost', 'became-master', 'resource-starting', 'resource-failed').length ===
         0)) &&
@@ -181,13 +181,13 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     during('quorum-lost', 'fence-asked', 'fence-failed').at(-1)?.kind === 'quorum-lost' &&
     `the cluster had no quorum without ${crashed}`,
   'one-link': ({ record, sole, split, during }) =>
-    (sole?.name === 'link-cut' || record.scenario === 'cluster-link-cut') &&
+    (sole?.effects?.link === 'unplugged' || record.scenario === 'cluster-link-cut') &&
     during('peer-dead').length > 0 &&
     (split !== undefined || during('fenced').length > 0) &&
     'the servers lost contact when one link failed',
   'clients-unwatched': ({ record, sole, causes, stalledMs, during }) =>
     (record.scenario === 'service-cable-cut' ||
-      (sole?.name === 'link-cut' && causes.includes('lasting-fault'))) &&
+      (sole?.effects?.link === 'unplugged' && causes.includes('lasting-fault'))) &&
     stalledMs > reactionMs &&
     during('peer-dead', 'resource-stopping', 'address-added').length === 0 &&
     'the service stayed on a server that the clients could not reach',
@@ -245,7 +245,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     return about.includes(subject) && !facts.isBlocked && `${node ?? ''} had the address without the service`;
   },
   'stop-keeps-disk': (facts) =>
-    (facts.record.scenario === 'planned-switchover' || facts.sole?.name === 'stop-service') &&
+    (facts.record.scenario === 'planned-switchover' || facts.sole?.effects?.leavesCluster === true) &&
     addressWithoutData(facts) &&
     'the address moved without the disk',
   'no-takeover': ({ isStranded, isBlocked, crashed = '', stalledMs, sole, during }, about) =>
@@ -290,7 +290,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
   },
   unwatched: staysDown,
   'waits-for-lease': ({ record, all }, [id]) =>
-    record.faults.every(({ name }) => name === 'stop-service') &&
+    record.faults.every(({ effects }) => effects?.leavesCluster) &&
     all('resource-stopping', 'resource-stopped', 'resource-failed')
       .filter(({ subject }) => subject === id)
       .some(

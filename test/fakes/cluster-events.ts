@@ -1,8 +1,10 @@
+import { withEffectsOfName } from '../../lab/results/migrations/older-effects.ts';
 import { withDetails } from '../../lab/results/events/event-details.ts';
 import type { EventKind } from '../../lab/results/events/event-kinds.ts';
 import type { TimelineEvent } from '../../lab/results/events/timeline.ts';
 import { parseDrbdEvent } from '../../provisioners/parts/cluster/drbd-events.ts';
 
+/** The event of a fault gets the effects of the built-in fault that `subject` names. */
 export function event(
   seconds: number,
   node: string,
@@ -11,7 +13,7 @@ export function event(
   text: string = kind,
 ): TimelineEvent {
   const source = kind.startsWith('fault-') ? 'lab' : 'cluster';
-  return withDetails({
+  const made = withDetails<TimelineEvent>({
     atMs: 1000 * seconds,
     uncertaintyMs: 0,
     source,
@@ -20,6 +22,7 @@ export function event(
     text,
     ...(subject !== undefined && { subject }),
   });
+  return withEffectsOfName(made);
 }
 
 /** @param change the end of a line of `drbdsetup events2`, such as `role:Primary` or `disk:Diskless` */

@@ -4,12 +4,11 @@ import type { RunRecord } from '../../results/record.ts';
 import { isCurrent, serversInWords, runningServers } from '../../results/state/cluster-state.ts';
 import { historyOf, periodsOf } from '../../results/state/history.ts';
 import { takenDownByCluster } from '../../results/state/owed-service.ts';
+import { hitsFencing } from '../../results/events/fault-effects.ts';
 
 const pass = (message: string) => ({ verdict: 'pass', message }) as const;
 const fail = (message: string) => ({ verdict: 'fail', message }) as const;
 const unknown = (message: string) => ({ verdict: 'unknown', message }) as const;
-
-const isFenceFault = (name: string | undefined): boolean => name === 'fence-device';
 
 /** Returns true if the try skipped a step, because its server went down. */
 export function skippedStep(record: RunRecord): boolean {
@@ -47,20 +46,14 @@ export const servedWhenOwed: Check = {
     if (beforeRepair === undefined)
       return unknown('the clients were blocked, and the states of the servers were not recorded');
     const { state } = beforeRepair;
-    // A fence device that is only slow does not justify an outage. `heal` ends all faults of a server, so
-    // those that remain are the newest.
-    const fenceFaults = record.events.filter(
-      (each) => each.kind === 'fault-injected' && isFenceFault(each.subject),
-    );
-    const canFence = Object.entries(state.servers).every(([name, { faults }]) => {
-      const newestFirst = fenceFaults.filter(({ node }) => node === name).reverse();
-      return faults.filter(isFenceFault).every((_, n) => newestFirst[n]?.shows === 'only-slow');
-    });
+    // A fence device that is only slow does not justify an outage.
+    const allEffects = Object.values(state.servers).flatMap(({ effects }) => effects);
+    const canFence = allEffects.every(({ fencing }) => fencing !== 'fails');
     const [healthyServer] = runningServers(
       state,
       (server) =>
         canFence &&
-        server.faults.every(isFenceFault) &&
+        server.effects.every(hitsFencing) &&
         server.joining === null &&
         isCurrent(server, sinceMs),
     );
@@ -75,7 +68,7 @@ export const servedWhenOwed: Check = {
     if (healthyServer !== undefined)
       return fail(`${blocked} or more, although ${healthyServer} had current data and no fault (${servers})`);
     const fenced = takenDownByCluster(history, beforeRepair, sinceMs).find(
-      (name) => canFence && state.servers[name]?.faults.every(isFenceFault),
+      (name) => canFence && state.servers[name]?.effects.every(hitsFencing),
     );
     if (fenced !== undefined)
       return fail(

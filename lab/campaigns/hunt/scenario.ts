@@ -27,17 +27,10 @@ import { serviceReturns } from '../../checks/service-returns.ts';
 import { faultsWindow, repairWindow } from '../../results/clients/final-repair.ts';
 import { allowingOutage, servedWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
+import { restarts } from '../../results/events/fault-effects.ts';
 
 const operatorActions = ['heal', 'move', 'reattach', 'run'];
 export const actionNames = [...operatorActions, 'slow-start', ...namedFaults.map(({ name }) => name)];
-
-/** These faults stop a server until they are healed. */
-const stoppingFaults = ['power-off', 'halt', 'freeze'];
-/**
- * These faults reboot a server. They are healed at once, because healing is what makes `lab` monitor that
- * server again.
- */
-const rebootingFaults = ['reset', 'reboot'];
 
 type Servers = Record<Role, string>;
 
@@ -138,7 +131,7 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
   const heal = async (nodes: readonly string[]): Promise<void> => {
     const toHeal = activeFaults.filter(({ node }) => nodes.includes(node));
     activeFaults = activeFaults.filter((each) => !toHeal.includes(each));
-    const stopping = toHeal.filter(({ fault }) => stoppingFaults.includes(fault.name));
+    const stopping = toHeal.filter(({ fault }) => fault.effects?.power !== undefined);
     await Promise.all(stopping.map(({ fault, node }) => stage.heal(fault, node)));
     // Also power on any server that halted itself, or that was fenced and left off.
     const states = stage.state().servers;
@@ -170,7 +163,8 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
       await stage.runCommand(targets.moves.standby(node));
     } else {
       const fault = faultOf(step, servers, { node, topology: stage.topology, targets });
-      if (rebootingFaults.includes(step.do)) await restart(fault, node);
+      // A restart is healed at once, because healing is what makes `lab` monitor that server again.
+      if (restarts(fault.effects)) await restart(fault, node);
       else {
         activeFaults.push({ fault, node });
         await stage.inject(fault, node);

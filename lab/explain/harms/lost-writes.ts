@@ -6,6 +6,7 @@ import { periodsOf, promotesOldData, type StateChange } from '../../results/stat
 import { runOf } from '../evidence/run.ts';
 import { settingOf } from '../evidence/settings.ts';
 import { firstCause, type HarmCause } from './harm.ts';
+import { isCrash } from '../../results/events/fault-effects.ts';
 
 export interface LossCause extends HarmCause<
   'both-active' | 'stale-takeover' | 'booted-alone' | 'async-export' | 'async-replication' | 'async-commit'
@@ -83,7 +84,6 @@ function takenOverWithOldData(record: RunRecord): LossCause | undefined {
   return { id: lastBoot > lastContact ? 'booted-alone' : 'stale-takeover', because, server, promotion };
 }
 
-const crashes = ['power-off', 'halt', 'reset'];
 /**
  * Linux writes dirty pages back after 30 s, and looks for them every 5 s (vm.dirty_expire_centisecs,
  * dirty_writeback_centisecs).
@@ -99,8 +99,8 @@ const earlyCommit = /(?:fsync|synchronous.commit|flush.log.at.trx.commit)=(?:off
 function acknowledgedEarly(record: RunRecord): LossCause | undefined {
   const { faults, settings, twin, locks } = record;
   const lostMs = lostTimesOf(record);
-  const isJustBefore = ({ name, injectedMs }: (typeof faults)[number]): boolean =>
-    crashes.includes(name) &&
+  const isJustBefore = ({ effects, injectedMs }: (typeof faults)[number]): boolean =>
+    isCrash(effects) &&
     injectedMs !== null &&
     lostMs.some((ms) => ms > injectedMs - cachedMs && ms < injectedMs + 1000);
   if (!faults.some(isJustBefore)) return undefined;

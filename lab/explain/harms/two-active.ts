@@ -114,16 +114,10 @@ function messagesRejected({ run, first, second, decidedMs }: Takeover): TwoActiv
 }
 
 /** Returns the faults of the scenario that were in effect on some servers when the second one took over. */
-function activeFaults(
-  { run, decidedMs }: Takeover,
-  names: readonly string[],
-  servers: readonly string[],
-): TimelineEvent[] {
+function activeFaults({ run, decidedMs }: Takeover, servers: readonly string[]): TimelineEvent[] {
   const isActive = ({ node, subject, atMs }: TimelineEvent): boolean =>
     nextMs(run, atMs, { kind: 'fault-healed', node, subject }) > decidedMs;
-  return between(run, 0, decidedMs, { kind: 'fault-injected', subject: names, node: servers }).filter(
-    isActive,
-  );
+  return between(run, 0, decidedMs, { kind: 'fault-injected', node: servers }).filter(isActive);
 }
 
 /** The programs that tell the peer that a server is alive. */
@@ -132,8 +126,8 @@ const senders = ['heartbeat', 'corosync', 'keepalived'];
 /** A cluster manager that is killed or stopped by a signal falls silent, and leaves its resources running. */
 function managerKilled(takeover: Takeover): TwoActiveCause | undefined {
   const { first, second } = takeover;
-  const faults = activeFaults(takeover, ['kill-daemon'], [first]);
-  const program = senders.find((name) => faults.some(({ text }) => text.split(' ').includes(name)));
+  const faults = activeFaults(takeover, [first]);
+  const program = senders.find((name) => faults.some(({ effects }) => effects?.kills === name));
   return program === undefined
     ? undefined
     : {
@@ -143,25 +137,13 @@ function managerKilled(takeover: Takeover): TwoActiveCause | undefined {
       };
 }
 
-/** The faults that can keep one server from hearing another. */
-const silencingFaults = [
-  'partition',
-  'link-cut',
-  'port-cut',
-  'interface-down',
-  'flap',
-  'loss',
-  'freeze',
-  'cpu-limit',
-];
-
 /** A server that takes over within this time after its boot has never heard its peer. */
 const afterBootMs = 15_000;
 
 /** The second server missed its peer while a fault of the scenario kept them apart. */
 function lostContact(takeover: Takeover): TwoActiveCause | undefined {
   const { run, first, second, decidedMs } = takeover;
-  const faults = activeFaults(takeover, silencingFaults, [first, second]);
+  const faults = activeFaults(takeover, [first, second]).filter(({ effects }) => effects?.silences);
   const fault = faults.at(-1);
   if (fault === undefined) return undefined;
   const during = faults.length === 1 ? `the fault “${fault.text}”` : 'the faults of the scenario';

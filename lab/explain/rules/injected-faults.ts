@@ -5,26 +5,8 @@ import type { Claim } from '../claim.ts';
 import { after, before, between, longWaitMs, managerActivity, matches, nextMs } from '../evidence/events.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { serverAt } from '../evidence/states.ts';
+import { hitsFencing, type FaultEffects } from '../../results/events/fault-effects.ts';
 
-/**
- * Faults that take a server down. The cluster has to react to them, so they are never the reason why a stall
- * lasts.
- */
-const powerFaults = ['power-off', 'halt', 'reset', 'reboot', 'stop-service', 'fence-device'];
-/**
- * Faults that are known to block the clients if they hit the active server. Any other must be seen to end
- * with the stall.
- */
-const blockingFaults = [
-  'link-cut',
-  'interface-down',
-  'flap',
-  'port-cut',
-  'freeze',
-  'disk-stall',
-  'disk-full',
-  'kill-daemon',
-];
 /** A client that is only slowed down writes again within this time after the end of a fault. */
 const promptMs = 1500;
 
@@ -35,7 +17,7 @@ export function lastingFault(stall: Stall): Claim[] {
   });
   return faults.flatMap((fault): Claim[] => {
     const { node, subject = '', atMs } = fault;
-    if (powerFaults.includes(subject)) return [];
+    if (isNeverLasting(fault.effects)) return [];
     const liftedMs = nextMs(stall, atMs, { kind: 'fault-lifted', node, subject });
     const reaction = after(
       stall,
@@ -79,10 +61,20 @@ export function lastingFault(stall: Stall): Claim[] {
   });
 }
 
+/**
+ * The cluster has to react to a fault that takes a server out of it, so that is never the reason why a stall
+ * lasts. Nor is a fault of the fence device.
+ */
+function isNeverLasting(effects: FaultEffects = {}): boolean {
+  const goesDown = effects.power !== undefined && effects.power !== 'frozen';
+  return goesDown || effects.leavesCluster === true || hitsFencing(effects);
+}
+
+/** A fault that is not known to block the clients must be seen to end with the stall. */
 function isBlocking(fault: TimelineEvent, stall: Stall): boolean {
-  const { node, subject = '', atMs } = fault;
+  const { node, effects, atMs } = fault;
   const isAtStart = atStart(stall, { atMs }).includes(fault);
-  return isAtStart && (node === stall.holder || node === stall.client) && blockingFaults.includes(subject);
+  return isAtStart && (node === stall.holder || node === stall.client) && effects?.blocksClients === true;
 }
 
 function endsWithStall(fault: TimelineEvent, liftedMs: number, stall: Stall): boolean {
@@ -100,13 +92,12 @@ const linkWatchers = {
   other: undefined,
 };
 
-function remedyFor({ node, subject }: TimelineEvent, stall: Stall): Claim['remedy'] {
+function remedyFor({ node, effects: { disk, link } = {} }: TimelineEvent, stall: Stall): Claim['remedy'] {
   if (node !== stall.holder) return undefined;
   const isTimed = Number(stall.settings['drbd.disk-timeout']) > 0;
-  if (subject === 'disk-stall' && !isTimed)
+  if (disk === 'hangs' && !isTimed)
     return { text: 'Without disk-timeout, DRBD waits for its own disk for ever.' };
-  const text =
-    subject === 'link-cut' || subject === 'interface-down' ? linkWatchers[stall.cluster.manager] : undefined;
+  const text = link === 'unplugged' || link === 'down' ? linkWatchers[stall.cluster.manager] : undefined;
   return text === undefined ? undefined : { text };
 }
 
@@ -122,16 +113,20 @@ const maxRequests = 15;
  */
 export function slowDisk(stall: Stall): Claim[] {
   const { startMs: fromMs, endMs: toMs } = stall;
-  const fault = before(stall, fromMs + 1000, { kind: 'fault-injected', subject: 'slow-disk' });
+  const fault = before(
+    stall,
+    fromMs + 1000,
+    ({ kind, effects }) => kind === 'fault-injected' && effects?.disk === 'slow',
+  );
   if (fault?.node === undefined) return [];
-  const { node: server, atMs, subject, value } = fault;
+  const { node: server, atMs, subject, effects } = fault;
   const liftedMs = nextMs(stall, atMs, { kind: 'fault-lifted', node: server, subject });
   // Requests that time out never end a stall, so it then lasts exactly as long as the fault.
   const lastsAsLong =
     fromMs - atMs < 2 * longWaitMs &&
     Math.abs(toMs - liftedMs) < promptMs &&
     during(stall, managerActivity).length === 0;
-  if (!lastsAsLong && !(toMs - fromMs <= maxRequests * Number(value))) return [];
+  if (!lastsAsLong && toMs - fromMs > maxRequests * (effects?.diskLatencyMs ?? 0)) return [];
   const state = serverAt(stall, server, toMs);
   const isUsed =
     state === undefined || server === stall.holder || Object.values(state.replicas).some(isInSync);

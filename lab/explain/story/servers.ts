@@ -6,25 +6,26 @@ import type { Run } from '../evidence/run.ts';
 import { citeLines, settingOf } from '../evidence/settings.ts';
 import { nextDownMs, serverAt, servingAt, stateAt } from '../evidence/states.ts';
 import type { Describer, Describers } from './story-line.ts';
+import type { FaultEffects } from '../../results/events/fault-effects.ts';
 
-const faultWords = new Map<string, { begins: string; ends?: string }>([
-  ['power-off', { begins: 'loses power', ends: 'has power again' }],
-  ['halt', { begins: 'is halted', ends: 'is switched on again' }],
-  ['reset', { begins: 'is reset' }],
-  ['reboot', { begins: 'reboots' }],
-  ['freeze', { begins: 'is paused', ends: 'resumes' }],
-]);
+const powerWords: Record<NonNullable<FaultEffects['power']>, { begins: string; ends?: string }> = {
+  off: { begins: 'loses power', ends: 'has power again' },
+  halted: { begins: 'is halted', ends: 'is switched on again' },
+  reset: { begins: 'is reset' },
+  rebooted: { begins: 'reboots' },
+  frozen: { begins: 'is paused', ends: 'resumes' },
+};
 
-const faultInjected: Describer = ({ node, subject, text }) => {
-  const words = faultWords.get(subject);
+const faultInjected: Describer = ({ node, effects, text }) => {
+  const words = effects?.power && powerWords[effects.power];
   return {
     text: words === undefined ? `the fault “${text}” begins` : `${node} ${words.begins}`,
     category: 'trigger',
   };
 };
 
-const faultLifted: Describer = ({ node, subject, shows, atMs, text }, run) => {
-  const words = faultWords.get(subject);
+const faultLifted: Describer = ({ node, subject, effects, shows, atMs, text }, run) => {
+  const words = effects?.power && powerWords[effects.power];
   if (shows === 'ended-by-cluster') return undefined;
   if (words !== undefined)
     return words.ends === undefined

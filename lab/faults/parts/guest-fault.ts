@@ -5,9 +5,7 @@ import { untilOutput, type OutputCheck } from './node-polling.ts';
 import { healScript, injectScript } from './reversible-command.ts';
 
 /** A fault that shell commands inject and heal inside the node. */
-export interface GuestFault {
-  name: string;
-  title: string;
+export interface GuestFault extends Pick<Fault, 'name' | 'title' | 'effects'> {
   /**
    * Used in the names of the fault's files on the node, so that two faults of the same kind can be active at
    * once.
@@ -45,7 +43,7 @@ const rebooted = 'rebooted';
  * reboot cancels the timer.
  */
 export function guestFault(
-  { name, title, id, mustRun, inject, heal, proven, proof, healed, outlastsBoot }: GuestFault,
+  { name, title, effects = {}, id, mustRun, inject, heal, proven, proof, healed, outlastsBoot }: GuestFault,
   { ttlMs = defaultTtlMs, provenWithinMs = proven.withinMs }: FaultTimeLimits = {},
 ): Fault {
   /**
@@ -65,6 +63,7 @@ export function guestFault(
   return {
     name,
     title,
+    effects,
     needs: [],
     ttlMs,
     healsInside: true, // Healing runs commands on the node, so a node that is off must be booted first.

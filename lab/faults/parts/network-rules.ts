@@ -20,7 +20,7 @@ const idleAfterShare = 0.1;
  * @param verb used in the proof, e.g. `dropped` in "the fabric dropped 3 frames"
  */
 export function rulesFault(
-  what: Pick<Fault, 'name' | 'title'>,
+  what: Pick<Fault, 'name' | 'title' | 'effects'>,
   requests: (context: FaultContext) => RuleRequest[],
   verb: string,
   { ttlMs = defaultTtlMs, provenWithinMs = 30_000 }: FaultTimeLimits = {},

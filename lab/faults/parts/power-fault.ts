@@ -5,7 +5,7 @@ import { defaultSilenceMs, untilOutput } from './node-polling.ts';
 import { untilDown } from './until-down.ts';
 
 /** A fault that takes a node down. It is healed once the node is powered on and has booted. */
-export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
+export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'effects' | 'inject'> {
   /** Waits for evidence other than the node's silence on the network, and returns a sentence about it. */
   evidence: (context: FaultContext, withinMs: number) => Promise<string>;
   /**
@@ -18,7 +18,7 @@ export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
 export type ProofTimeLimit = Pick<FaultTimeLimits, 'provenWithinMs'>;
 
 export function powerFault(
-  { name, title, inject, evidence, silentForMs = defaultSilenceMs }: PowerFault,
+  { name, title, effects = {}, inject, evidence, silentForMs = defaultSilenceMs }: PowerFault,
   { provenWithinMs = 30_000 }: ProofTimeLimit = {},
 ): Fault {
   /** When the fault was last injected, for each node. */
@@ -26,6 +26,7 @@ export function powerFault(
   return {
     name,
     title,
+    effects,
     needs: ['power'],
 
     inject: async (context) => {

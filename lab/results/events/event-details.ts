@@ -65,7 +65,7 @@ const logPatterns = {
     /^(?:EXT4-fs|XFS) (?:error )?\((?:device )?(?<resource>[\w-]+)\)(?:(?<=error \(.*)|.*(?:with errors|[Cc]orrupt))/,
 } as const;
 
-/** The values of `shows` for events that `lab` itself creates. */
+/** The values of `shows` for events that `lab` itself creates. Only older records have `only-slow`. */
 type OwnLabel = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow' | 'as-found';
 /** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
 export type EventLabel = keyof typeof logPatterns | OwnLabel;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { EventLabel } from './event-details.ts';
 import type { EventKind } from './event-kinds.ts';
+import { FaultEffects } from './fault-effects.ts';
 
 export type Period = Record<'startMs' | 'endMs', number>;
 
@@ -27,10 +28,7 @@ export const TimelineEvent = z.strictObject({
   resource: z.string().optional(),
   /** For an event from a log line: the server mentioned in it. */
   server: z.string().optional(),
-  /**
-   * The new value of a node attribute, the dependency that forces a resource to restart, or the latency of a
-   * slow disk in ms.
-   */
+  /** The new value of a node attribute, or the dependency that forces a resource to restart. */
   value: z.string().optional(),
   /** The operation on a resource (e.g. `start` or `promote`), or the fencing action (`reboot` or `off`). */
   action: z.string().optional(),
@@ -43,6 +41,8 @@ export const TimelineEvent = z.strictObject({
    * `change` and `object`.
    */
   drbd: z.record(z.string(), z.string()).optional(),
+  /** For the events of a fault: what it does. */
+  effects: FaultEffects.optional(),
   /** What an operator did, in words. */
   title: z.string().optional(),
   /** The operator's command. */

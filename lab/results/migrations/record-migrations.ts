@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { noClusterFacts } from '../cluster/cluster-facts.ts';
 
-const OlderRecord = z.looseObject({ schema: z.int().min(1).max(14) });
+const OlderRecord = z.looseObject({ schema: z.int().min(1).max(15) });
 
 /**
  * Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of
@@ -54,6 +54,8 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
  * 13: `inspections`, `cause` of phases, and the fields that older-facts.ts guesses: `cluster`, `rerun` and
  * `twin.definitions`.
  * 14: `measurement`.
+ * 15: `outputFile` and `runningPid` of its command, `healthyStatuses`, and `notKnown` of inspections.
+ * 16: `effects` of faults and their events, which older-effects.ts derives.
  */
 export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;

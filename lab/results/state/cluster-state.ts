@@ -1,3 +1,5 @@
+import type { FaultEffects } from '../events/fault-effects.ts';
+
 /** The state of a cluster at one moment, reconstructed from the events of a run. */
 export interface ClusterState {
   servers: Record<string, ServerState>;
@@ -8,6 +10,8 @@ export interface ServerState {
   power: 'up' | 'down' | 'booting' | 'frozen' | 'unreachable';
   /** The names of the faults that are injected on it. */
   faults: string[];
+  /** The effects of each of these faults. */
+  effects: FaultEffects[];
   /** The name of the fault that took the server down. */
   downBy: string | null;
   /**
@@ -63,6 +67,7 @@ export function initialState(servers: readonly string[]): ClusterState {
     ...afterPowerLoss(),
     power: 'up',
     faults: [],
+    effects: [],
     downBy: null,
     joining: null,
     started: true,
@@ -173,7 +178,10 @@ export function isCurrent(server: ServerState, atMs?: number): boolean {
 
 /** Returns true if a server has current data, and an operator has not taken the server out of the cluster. */
 export function couldServe(server: ServerState, atMs: number): boolean {
-  return isCurrent(server, atMs) && (isPrimary(server) || !server.faults.includes('stop-service'));
+  return (
+    isCurrent(server, atMs) &&
+    (isPrimary(server) || !server.effects.some(({ leavesCluster }) => leavesCluster))
+  );
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   type ReplicaState,
   type ServerState,
 } from './cluster-state.ts';
+import { restarts, type FaultEffects } from '../events/fault-effects.ts';
 
 type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) => void;
 
@@ -47,10 +48,13 @@ const isVolumeEvent = ({ source, kind }: TimelineEvent): boolean =>
 const isFromMonitor = (event: TimelineEvent): boolean =>
   isVolumeEvent(event) || (event.kind.startsWith('address-') && event.source === 'kernel');
 
+const hasPowerFault = ({ effects }: ServerState, power: FaultEffects['power']): boolean =>
+  effects.some((each) => each.power === power);
+
 function markWatched(server: ServerState): void {
   // A rebooting server counts as `booting` while it is still shutting down and logging, so its events do not
   // prove that it is back.
-  if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
+  if (server.power === 'booting' && !hasPowerFault(server, 'rebooted')) server.power = 'up';
   server.watched = true;
 }
 
@@ -60,13 +64,10 @@ function losePower(server: ServerState, power: 'down' | 'booting' | 'unreachable
     Object.assign(replica, { primary: false, connection: 'Off', volumes: {} });
 }
 
-/**
- * Records that the latest fault took the server down. After `reset` or `reboot`, the server boots again
- * immediately.
- */
+/** Records that the latest fault took the server down. */
 function goDown(server: ServerState): void {
   server.downBy = server.faults.at(-1) ?? null;
-  losePower(server, server.downBy === 'reset' || server.downBy === 'reboot' ? 'booting' : 'down');
+  losePower(server, restarts(server.effects.at(-1)) ? 'booting' : 'down');
 }
 
 const without = (names: readonly string[], name = ''): string[] => names.filter((each) => each !== name);
@@ -89,10 +90,11 @@ const markServing: Change = (server) => {
  * the fault.
  */
 const changesToNode: Partial<Record<string, Change>> = {
-  'fault-injected': (server, { subject = '' }) => {
+  'fault-injected': (server, { subject = '', effects = {} }) => {
     server.faults.push(subject);
-    if (subject === 'freeze') server.power = 'frozen';
-    else if (subject === 'power-off' || subject === 'reset') goDown(server);
+    server.effects.push(effects);
+    if (effects.power === 'frozen') server.power = 'frozen';
+    else if (effects.power === 'off' || effects.power === 'reset') goDown(server);
   },
   'node-lost': (server, { source }) => {
     if (source === 'console')
@@ -102,16 +104,19 @@ const changesToNode: Partial<Record<string, Change>> = {
   // `node-lost` can have a time just before the fault, and the handler above then ignores it. In that case,
   // mark the server down here.
   'fault-proven': (server) => {
-    if (server.power === 'up' && hasFault(server) && ['halt', 'reboot'].includes(server.faults.at(-1) ?? ''))
+    const power = server.effects.at(-1)?.power;
+    if (server.power === 'up' && hasFault(server) && (power === 'halted' || power === 'rebooted'))
       goDown(server);
   },
-  'fault-lifted': (server, { subject }) => {
-    if (server.power === 'frozen' && subject === 'freeze') server.power = 'up';
+  'fault-lifted': (server, { subject, effects }) => {
+    if (server.power === 'frozen' && effects?.power === 'frozen') server.power = 'up';
     else if (server.power === 'down' && subject === server.downBy) server.power = 'booting';
   },
   'fault-healed': (server, { subject }) => {
     // Remove only one entry, because a server can have the same fault twice, e.g. on two cables.
-    server.faults = server.faults.filter((_, n, all) => n !== all.indexOf(subject ?? ''));
+    const healed = server.faults.indexOf(subject ?? '');
+    server.faults = server.faults.filter((_, n) => n !== healed);
+    server.effects = server.effects.filter((_, n) => n !== healed);
     if (server.downBy === subject) server.downBy = null;
     if (server.power === 'booting') server.power = 'up';
   },
@@ -205,10 +210,10 @@ const changesToSubject: Partial<Record<string, Change>> = {
   },
   fenced: (server, { action }) => {
     Object.assign(server, { fencing: null, declaredDead: true });
-    losePower(server, action === 'off' || server.faults.includes('power-off') ? 'down' : 'booting');
+    losePower(server, action === 'off' || hasPowerFault(server, 'off') ? 'down' : 'booting');
   },
   'powered-on': (server) => {
-    if (server.power === 'down' && !server.faults.includes('power-off')) server.power = 'booting';
+    if (server.power === 'down' && !hasPowerFault(server, 'off')) server.power = 'booting';
   },
 };
 

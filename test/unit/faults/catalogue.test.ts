@@ -5,6 +5,8 @@ import type { FaultSite } from '../../../lab/faults/parts/fault-site.ts';
 import { stacks } from '../../../lab/cli/registry.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { UsageError } from '../../../lab/util/errors.ts';
+import { withEffectsOfName } from '../../../lab/results/migrations/older-effects.ts';
+import { event } from '../../fakes/cluster-events.ts';
 import { inFolder, runLab } from '../cli/run-lab.ts';
 
 const standing = { ttlMs: 1000 };
@@ -41,6 +43,21 @@ describe('the faults that can be typed', () => {
     // One file makes the three that only slow frames down or lose some.
     const names = files.flatMap((file) => (file === 'slow-link' ? ['delay', 'loss', 'rate'] : [file]));
     expect([...made].sort(), 'namedFaults in lab/faults/parts/catalogue.ts').to.deep.equal(names.sort());
+  });
+
+  it('state the effects that older records get for their names', () => {
+    const place = placeOn('heartbeat-sarge');
+    for (const { name, make } of namedFaults) {
+      const { title, effects = {} } = make(needed[name]?.(place) ?? {}, place, standing);
+      const injected = {
+        ...event(1, 'nfs01', 'log', name, `${title} on nfs01`),
+        kind: 'fault-injected' as const,
+      };
+      const value = effects.diskLatencyMs?.toString();
+      const older = withEffectsOfName({ ...injected, value }).effects;
+      // A fault that is newer than its effects has no entry.
+      if (older !== undefined) expect(effects, name).to.deep.equal(older);
+    }
   });
 
   for (const { name } of stacks)

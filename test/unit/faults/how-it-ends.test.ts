@@ -31,7 +31,7 @@ describe('how a fault ends that was injected by hand', () => {
     ],
   ];
   it('does not promise that a reboot empties a full disk', () => {
-    expect(howItEnds({ name: 'disk-full', needs: [], ttlMs: 900_000 }, isFenced))
+    expect(howItEnds({ effects: { disk: 'full' }, needs: [], ttlMs: 900_000 }, isFenced))
       .to.include('A reboot or a takeover cancels that timer')
       .and.not.include('ends the fault');
   });

@@ -16,6 +16,7 @@ const declarations = new Map(
   [
     'record',
     'events/timeline',
+    'events/fault-effects',
     'cluster/twin-facts',
     'cluster/cluster-facts',
     'cluster/inspection',

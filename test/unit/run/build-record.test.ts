@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { withEffectsOfName } from '../../../lab/results/migrations/older-effects.ts';
 import { hostClock } from '../../../lab/util/time/lab-clock.ts';
 import { noNfsLock } from '../../../lab/run/writers/nfs-lock.ts';
 import { crcOf, formatRecord, payloadOf } from '../../../lab/run/writers/written-records.ts';
@@ -262,7 +263,7 @@ describe('the record of a run', () => {
 
   const namesIn = ({ phases }: ReturnType<typeof windowWith>): string[] => phases.map(({ name }) => name);
   const byLab = (atMs: number, kind: TimelineEvent['kind'], subject: string, node = 'nfs01') =>
-    eventAt(atMs, kind, node, { source: 'lab', subject });
+    withEffectsOfName(eventAt(atMs, kind, node, { source: 'lab', subject }));
   const cut = [byLab(10_000, 'fault-injected', 'link-cut'), byLab(20_000, 'fault-lifted', 'link-cut')];
   const peerDead = eventAt(19_250, 'peer-dead', 'nfs02', { subject: 'nfs01' });
   const byDrbd = (atMs: number, kind: TimelineEvent['kind'], node: string, subject = 'r0') =>

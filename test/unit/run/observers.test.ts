@@ -160,7 +160,13 @@ describe('the observers of a run', () => {
         exec: () => Promise.resolve({ stdout: '4.00 1.00', stderr: '', status: 0 }),
       });
       if (isOrdered)
-        journal.note({ source: 'lab', node: 'nfs01', kind: 'fault-injected', subject: 'reboot', text: '' });
+        journal.note({
+          source: 'lab',
+          node: 'nfs01',
+          kind: 'fault-injected',
+          effects: { power: 'rebooted' },
+          text: '',
+        });
       followed(machine('nfs01'))[0]?.end(null);
       await eventually('it is noted', () => kinds().length === expected.length);
       expect(kinds()).to.deep.equal(expected);

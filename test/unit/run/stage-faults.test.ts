@@ -17,7 +17,11 @@ describe('the faults of the stage', () => {
     ['has halted itself', halted, ['power on', 'boot']],
     ['was fenced for good', fenced('off'), ['power on', 'boot']],
     ['boots after its fencing', fenced('reboot'), ['boot']],
-    ['another fault keeps down', { ...halted, kind: 'fault-injected', subject: 'power-off' }, []],
+    [
+      'another fault keeps down',
+      { ...halted, kind: 'fault-injected', subject: 'plug', effects: { power: 'off' } },
+      [],
+    ],
   ] as const)
     it(`heals a fault inside a server that ${what}, after: ${before.join(', ') || 'nothing'}`, async () => {
       const told: string[] = [];
@@ -58,6 +62,30 @@ describe('the faults of the stage', () => {
     expect(kinds()).to.include('writer-returned');
     expect(stage.clients).to.deep.equal(['sv01']);
     expect(await failureOf(stage.writerReturns('nfs01'))).to.be.instanceOf(UsageError);
+  });
+
+  it("keeps the effects of a user's fault in the record, and in the state of the cluster", async () => {
+    const { stage, result, journal } = await rig();
+    const effects = { power: 'frozen', silences: true } as const;
+    const fault = toldFault('mine', [], { effects, proven: () => Promise.resolve({ proof: ['seen'] }) });
+    await stage.inject(fault, 'nfs01');
+    expect(stage.state().servers['nfs01']).to.deep.include({ power: 'frozen', effects: [effects] });
+    await stage.heal(fault, 'nfs01');
+    expect(stage.state().servers['nfs01']).to.deep.include({ power: 'up', effects: [] });
+    expect(result.faults[0]?.effects).to.deep.equal(effects);
+    expect(
+      journal.events.filter((event) => event.effects !== undefined).map(({ kind }) => kind),
+    ).to.deep.equal(['fault-injected', 'fault-lifted', 'fault-healed']);
+  });
+
+  it('refuses an unknown effect before it injects the fault', async () => {
+    const told: string[] = [];
+    const { stage } = await rig();
+    const effects = JSON.parse('{ "disc": "full" }') as object;
+    const error = await failureOf(stage.inject(toldFault('mine', told, { effects }), 'nfs01'));
+    expect(error).to.be.instanceOf(UsageError);
+    expect(error.message).to.match(/^the effects of the fault mine are not valid: .*disc/);
+    expect(told).to.deep.equal([]);
   });
 
   it('leads a fault through its life and keeps its times', async () => {

@@ -151,10 +151,10 @@ describe('the outcome of a try', () => {
 
   it('is a harm if nothing takes over with a slow fence device, but not with a broken one', () => {
     const kinds = [{ actSeconds: 15 }, { fails: true }].map((behaviour) => {
-      const { name, onlySlows } = fenceDevice(behaviour);
+      const { name, effects } = fenceDevice(behaviour);
       const injected = {
         ...event(5, 'nfs02', 'fault-injected', name),
-        ...(onlySlows && { shows: 'only-slow' as const }),
+        effects,
       };
       return outcome([injected, ...crash], [9]).harm?.kind;
     });
@@ -191,7 +191,10 @@ describe('the outcome of a try', () => {
   it('is not excused by a broken fence device that was healed, but by one that was not', () => {
     const broken = event(2, 'nfs02', 'fault-injected', 'fence-device');
     const healed = event(3, 'nfs02', 'fault-healed', 'fence-device');
-    const slow = { ...event(5, 'nfs02', 'fault-injected', 'fence-device'), shows: 'only-slow' } as const;
+    const slow = {
+      ...event(5, 'nfs02', 'fault-injected', 'fence-device'),
+      effects: { fencing: 'slow' },
+    } as const;
     expect(outcome([broken, healed, slow, ...crash], [9]).harm?.kind).to.equal('no-service');
     expect(outcome([broken, slow, ...crash], [9]).harm?.kind).to.equal(undefined);
   });

@@ -19,7 +19,7 @@ export const cases: CheckCases = {
       what: 'a failure on a disk that the scenario filled',
       record: exampleRecord({
         windows,
-        faults: faults.map((each) => ({ ...each, name: 'disk-full' })),
+        faults: faults.map((each) => ({ ...each, effects: { disk: 'full' } })),
         applications: [failed],
       }),
     },
@@ -30,7 +30,7 @@ export const cases: CheckCases = {
       what: 'another error than a lack of space, although the scenario filled a disk',
       record: exampleRecord({
         windows,
-        faults: faults.map((each) => ({ ...each, name: 'disk-full' })),
+        faults: faults.map((each) => ({ ...each, effects: { disk: 'full' } })),
         applications: [
           {
             ...failed,

@@ -24,7 +24,7 @@ export const cases: CheckCases = {
       what: 'a full disk in a scenario that fills it',
       record: withErrors(
         { ENOSPC: 70 },
-        { faults: faults.map((fault) => ({ ...fault, name: 'disk-full' })) },
+        { faults: faults.map((fault) => ({ ...fault, effects: { disk: 'full' } })) },
       ),
     },
     {

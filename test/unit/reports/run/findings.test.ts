@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
+import { withEffectsOfName } from '../../../../lab/results/migrations/older-effects.ts';
 import { withDetails } from '../../../../lab/results/events/event-details.ts';
 import type { EventKind } from '../../../../lab/results/events/event-kinds.ts';
 import { type RunRecord, type HoldingPeriod } from '../../../../lab/results/record.ts';
@@ -38,6 +39,16 @@ interface Outline {
   settings?: RunRecord['settings'];
 }
 
+const effectsOf = (subject: string) =>
+  withEffectsOfName({
+    atMs: 0,
+    uncertaintyMs: 0,
+    source: 'lab',
+    kind: 'fault-injected',
+    subject,
+    text: 'SIGKILL to nfsd',
+  }).effects;
+
 /** Returns a run in which server a is active at first. */
 function run({
   faults = [],
@@ -62,6 +73,7 @@ function run({
     durationMs: 200_000,
     faults: faults.map(([name, node, from, to]) => ({
       ...{ name, node, injectedAt: null, provenAt: null, healedAt: null, proof: [] },
+      effects: effectsOf(name),
       ...{ injectedMs: 1000 * from, provenMs: 1000 * from, healedMs: 1000 * to },
     })),
     events: [...first, ...events].map(([at, kind, node, subject = '', text]) =>

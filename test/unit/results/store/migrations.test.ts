@@ -87,6 +87,13 @@ const known: Record<
     loss: 0,
   },
   'schema-14-measured-halt': { schema: 14, verdict: 'pass', judgedNow: 'pass', stalls: [15.051], loss: 0 },
+  'schema-15-moved-back': {
+    schema: 15,
+    verdict: 'fail',
+    judgedNow: 'fail',
+    stalls: [155.607, 0.002],
+    loss: 0,
+  },
 };
 
 describe('records of older releases', () => {
