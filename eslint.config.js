@@ -40,7 +40,7 @@ export const mayImport = {
 
   // what the package exports
   'index.ts':
-    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/stack/plans lab/provider.ts lab/results lab/scenario.ts lab/stack ' +
+    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/machines lab/stack/plans lab/provider.ts lab/results lab/scenario.ts lab/stack ' +
     'lab/stack.ts lab/results/state provisioners',
 
   // implementations of the contracts

@@ -6,6 +6,7 @@
 export type { Check, Judgement } from './lab/check.ts';
 export type { Fault, FaultContext, Proof } from './lab/fault.ts';
 export type { Edition, Plan, PlanSection, PlanStep, SettingValue } from './lab/stack/plans/plan.ts';
+export type { Topology } from './lab/machines/topology.ts';
 export type { Capability, Lab } from './lab/provider.ts';
 export type { FaultEffects } from './lab/results/events/fault-effects.ts';
 export type { RunRecord } from './lab/results/record.ts';
@@ -13,6 +14,7 @@ export type { AwaitedEvent, AwaitedState, Look, Scenario, Stage, WindowRequest }
 export type { ClusterState, ServerState } from './lab/results/state/cluster-state.ts';
 export type { Secrets, Setting, Settings, Stack } from './lab/stack.ts';
 export type { ClusterModel } from './provisioners/model/cluster-model.ts';
+export type { PlanContent } from './provisioners/model/plan.ts';
 
 export { expectedLossStated } from './lab/checks/expected-loss-stated.ts';
 export { faultsProven } from './lab/checks/faults-proven.ts';
@@ -56,6 +58,8 @@ export { delayed, lossy, throttled } from './lab/faults/slow-link.ts';
 export { stopService } from './lab/faults/stop-service.ts';
 
 export { stackOf } from './provisioners/model/stack-of.ts';
+export { phase } from './lab/stack/phase-marker.ts';
+export { numberSetting, textSetting } from './lab/stack/settings.ts';
 export { variantOf } from './lab/stack/variant.ts';
 export { heartbeatEtchApache } from './provisioners/heartbeat-etch-apache.ts';
 export { heartbeatEtchIscsi } from './provisioners/heartbeat-etch-iscsi.ts';

@@ -53,9 +53,6 @@ export function combineJudgements(judgements: readonly Judgement[]): Judgement {
   return { verdict, message: messages.length === 0 ? 'there was nothing to check' : messages.join('; ') };
 }
 
-/** The former name, which users' own checks may import. */
-export const worstFirst = combineJudgements;
-
 function worstVerdict(judgements: readonly { verdict: Verdict }[]): Verdict {
   if (judgements.some((each) => each.verdict === 'fail')) return 'fail';
   return judgements.length === 0 || judgements.some((each) => each.verdict === 'unknown')

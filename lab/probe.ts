@@ -87,8 +87,3 @@ export type StartWriter = (
   workload: Workload,
   runStartMs: number,
 ) => Promise<RunningWriter>;
-
-/** Earlier names of these types, which users' files may still import. */
-export type ProbeData = WriterData;
-export type RunningProbe = RunningWriter;
-export type StartProbe = StartWriter;

@@ -120,12 +120,6 @@ export interface Stage {
   readonly writerReturns: (client: string) => Promise<void>;
   /** Waits while the clients write. */
   readonly observe: (ms: number) => Promise<void>;
-  /** An old alias of `timeouts`. */
-  readonly patience: Timeouts;
-  /** An old alias of `faultTargets`. */
-  readonly anatomy: Stage['faultTargets'];
-  /** An old alias of `runCommand`. */
-  readonly order: Stage['runCommand'];
 }
 
 /** A period whose stalls are measured. Heal faults inside a window, so that recovery is measured, too. */
@@ -169,8 +163,6 @@ export interface ServiceStays extends AnyWindow {
    * flapping link; 0 if it may not block them at all. The predicted stall is based on it.
    */
   minOutageMs?: number;
-  /** An older name of `minOutageMs`. */
-  eachOutageMs?: number;
   /**
    * The event that ends the outage (default: `fault-lifted`, the fault is healed). `replication-lost`: the
    * server stops waiting for its peer's replica. `service-started`: the servers had no power, and one of them

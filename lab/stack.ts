@@ -136,9 +136,6 @@ export interface Connect extends Requests {
   http: boolean;
 }
 
-/** @deprecated Use `Timeouts`. */
-export type Patience = Timeouts;
-
 /** How long `lab` waits for the cluster. These limits do not decide whether a stall passes. */
 export interface Timeouts {
   /** Until the other server has taken over and the clients write again. */
@@ -229,8 +226,7 @@ export interface Takeover {
 
 /**
  * A kind of cluster: its machines, how they are set up, and how to read its state. Create one with `stackOf`,
- * which derives most members from a `ClusterModel`. Users' own stacks may also implement the members by hand,
- * or call those of a built-in stack, so none of them can be renamed or removed.
+ * which derives most members from a `ClusterModel`.
  */
 export interface Stack
   extends StackIdentity, StackSettings, StackSetup, StackService, StackState, StackTimers, StackTwin {}
@@ -298,7 +294,7 @@ interface StackService {
    * Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an
    * edition that cannot run.
    */
-  anatomy(edition: Edition, settings: Settings): FaultTargets | undefined;
+  faultTargets(edition: Edition, settings: Settings): FaultTargets | undefined;
 }
 
 /** How `lab` reads the state of a running cluster. `stackOf` derives these from the model. */
@@ -360,7 +356,7 @@ interface StackTimers {
   /** Returns the timers of a takeover. `lab` predicts the shortest and the expected stall from them. */
   timing(takeover: Takeover, settings: Settings): Timing;
   /** Returns how long `lab` waits for the cluster. */
-  patience(settings: Settings): Timeouts;
+  timeouts(settings: Settings): Timeouts;
   /**
    * Returns the cluster's timers, so that a wait can end early once the cluster has stopped changing. If this
    * method is absent, an unsuccessful wait lasts until its time limit.

@@ -42,9 +42,3 @@ export function rulesFor(
     }),
   );
 }
-
-/**
- * @deprecated The name of `rulesFor` in the first version of lab, kept because users' scenarios may import
- *   it.
- */
-export const wishesFor = rulesFor;

@@ -53,7 +53,7 @@ export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings)
     // nothing to the stall.
     return window.servesOn === true ? { ...timing, timers: timersFromZero } : timing;
   }
-  const { outageMs = 0, minOutageMs = window.eachOutageMs ?? outageMs, outageEnds } = window;
+  const { outageMs = 0, minOutageMs = outageMs, outageEnds } = window;
   // No timer governs the length of a boot or a restart.
   const isTimed = outageEnds !== 'service-started' && outageEnds !== 'service-restarted';
   const outage = {

@@ -50,7 +50,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   const { watch, signal, everyMs = 1000 } = waiting;
   const { stack, edition, settings } = spec;
   // The stack's default timeouts for the waits below.
-  const { takeoverMs, redundancyMs, failbackMs } = stack.patience(settings);
+  const { takeoverMs, redundancyMs, failbackMs } = stack.timeouts(settings);
   /**
    * Polls the servers for the list of active ones, until `accept` returns a result. A poll happens at least
    * every 30 s.

@@ -62,7 +62,7 @@ export interface StageParts extends FaultParts {
 export function openStage(parts: StageParts): OpenStage {
   const { spec, lab, journal, writers, applications, progress, signal } = parts;
   const { stack, settings } = spec;
-  const timeouts = stack.patience(settings);
+  const timeouts = stack.timeouts(settings);
   const log = stageLog(journal, progress, signal);
   const servers = serversOf(lab.topology).map(({ name }) => name);
   const waiting: WaitContext = {
@@ -211,10 +211,6 @@ export function openStage(parts: StageParts): OpenStage {
         'rest',
       ),
     window,
-    // Old names, kept for users' own scenarios.
-    patience: timeouts,
-    anatomy: clusterMethods.faultTargets,
-    order: (command) => stage.runCommand(command),
   };
   const finishMove = (): Promise<boolean> =>
     log.step('wait until the service has stopped moving', async () => {

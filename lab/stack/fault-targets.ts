@@ -119,7 +119,7 @@ export function hasReplicas({ sharedDisk, replication }: FaultTargets): boolean 
 
 /** Returns what faults can act on in a cluster. @throws UsageError if its stack does not define that */
 export function faultTargetsOf(stack: Stack, edition: Edition, settings: Settings): FaultTargets {
-  const targets = stack.anatomy(edition, settings);
+  const targets = stack.faultTargets(edition, settings);
   if (targets === undefined) throw new UsageError(noFaultTargetsMessage(stack, edition), '--edition current');
   return targets;
 }

@@ -53,8 +53,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
       const head = { stack: described.name, edition: 'current', settings } as const;
       return withReservedSpace(completePlan(plan(settings, secrets), topology(settings), head), logFiles);
     },
-    // `anatomy` is the public name for the fault targets: the daemons, networks and disks that faults act on.
-    anatomy: (edition, settings) => (edition === 'current' ? targetsOf(cluster(settings)) : undefined),
+    faultTargets: (edition, settings) => (edition === 'current' ? targetsOf(cluster(settings)) : undefined),
     service: () => ({
       address: addresses[0],
       ...(furtherAddresses.length > 0 && { furtherAddresses }),
@@ -75,7 +74,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     phases: (takeover, settings) => takeoverPhases(cluster(settings), takeover),
     budget: (takeover, settings) => takeoverBudget(cluster(settings), takeover),
     timing: (takeover, settings) => takeoverTiming(cluster(settings), takeover),
-    patience: (settings) => timeoutsOf(cluster(settings)),
+    timeouts: (settings) => timeoutsOf(cluster(settings)),
     waits: (settings) => waitsOf(cluster(settings)),
     readBack: (lab, writers, settings, signal) => readBack(cluster(settings), lab, writers, signal),
     versionsCommand: versionsOf([

@@ -12,9 +12,8 @@ export function skippedWhere(
 ): NonNullable<Scenario['unsuited']> {
   return (cluster) => {
     const { stack, edition, settings } = cluster;
-    // `anatomy` returns the networks, daemons and disks that faults can act on. Without them, the scenario is
-    // always skipped.
-    const faultTargets = stack.anatomy(edition, settings);
+    // Without fault targets, the scenario is always skipped.
+    const faultTargets = stack.faultTargets(edition, settings);
     return faultTargets === undefined ? noFaultTargetsMessage(stack, edition) : reason(faultTargets, cluster);
   };
 }

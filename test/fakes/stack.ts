@@ -34,7 +34,7 @@ export function fakeStack(changes: Partial<Stack> = {}): Stack {
     }),
     errata: [],
     secretNames: ['authkeys'],
-    anatomy: () => fakeTargets,
+    faultTargets: () => fakeTargets,
     service: () => ({ address: '192.168.33.20', network: 'lan', tcpPort: 2049, path: '/export' }),
     preferredActive: () => 'nfs01',
     health: () => Promise.resolve([{ what: 'all is well', ok: true, found: 'yes' }]),
@@ -52,7 +52,7 @@ export function fakeStack(changes: Partial<Stack> = {}): Stack {
       clients: { mostSeconds: () => 10, grows: false, from: 'as before' },
       settings: ['deadtime'],
     }),
-    patience: () => ({ takeoverMs: 500, redundancyMs: 500, failbackMs: 500 }),
+    timeouts: () => ({ takeoverMs: 500, redundancyMs: 500, failbackMs: 500 }),
     readBack: (_lab, writers) =>
       Promise.resolve({
         texts: writers.map(({ client, ledger }) => ({

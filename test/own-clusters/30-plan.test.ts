@@ -281,7 +281,7 @@ describe('the plan of a twin', () => {
     });
     const settingsWith = (policy: string) => resolveSettings(twin, 'current', { 'drbd.fencing': policy });
     const waits = (policy: string) =>
-      twin.anatomy('current', settingsWith(policy))?.replication.waitsForFencing;
+      twin.faultTargets('current', settingsWith(policy))?.replication.waitsForFencing;
     expect(['resource-only', 'resource-and-stonith'].map(waits)).to.deep.equal([false, true]);
     expect(
       twin.services?.(settingsWith('resource-only')).map(({ subjects }) => subjects?.slice(0, 3)),

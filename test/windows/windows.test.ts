@@ -129,7 +129,7 @@ describe('on Windows', () => {
   it('a lock is kept by its holder, but not by a later process with the same id', async () => {
     const output = await script(`
       import { writeFileSync } from 'node:fs';
-      import { holdLock, lockPurpose } from 'failover-lab/lab/util/files/file-lock.ts';
+      import { holdLock, lockPurpose } from './node_modules/failover-lab/dist/lab/util/files/file-lock.js';
       writeFileSync('lock.' + process.pid + '--0123abcd', 'long ago');
       const lock = await holdLock('lock', 'testing');
       console.log(await lockPurpose('lock'));
@@ -142,7 +142,7 @@ describe('on Windows', () => {
     await write('busy.txt', 'old');
     const output = await script(`
       import { closeSync, openSync, readFileSync } from 'node:fs';
-      import { replaceFile } from 'failover-lab/lab/util/files/files.ts';
+      import { replaceFile } from './node_modules/failover-lab/dist/lab/util/files/files.js';
       setTimeout(closeSync, 1000, openSync('busy.txt'));
       await replaceFile('busy.txt', 'new');
       console.log(readFileSync('busy.txt', 'utf8'));`);
@@ -156,7 +156,7 @@ describe('on Windows', () => {
       require('child_process').spawn(process.execPath, ['-e', 'setTimeout(() => {}, 3600000)'], options);`,
     );
     const output = await script(`
-      import { runProgram } from 'failover-lab/lab/util/programs/run-program.ts';
+      import { runProgram } from './node_modules/failover-lab/dist/lab/util/programs/run-program.js';
       console.log((await runProgram(process.execPath, ['launcher.cjs'], { timeoutMs: 3000, graceMs: 100 })).how);`);
     expect(output).to.equal('did not end within 3 s\n');
   });

@@ -56,7 +56,7 @@ export function scenarioOf({ name, title, expect, steps }: NamedSteps): Scenario
     // Returns why the steps cannot run on this stack, if so. The faults are built here only to validate their
     // options.
     unsuited: ({ stack, edition, settings }) => {
-      const targets = stack.anatomy(edition, settings);
+      const targets = stack.faultTargets(edition, settings);
       if (targets === undefined) return noFaultTargetsMessage(stack, edition);
       const topology = stack.topology(edition, settings);
       const [active = '', standby = ''] = topology.nodes.flatMap((node) =>

@@ -120,7 +120,7 @@ function filesOf(
   return standaloneFolder(request, {
     plan: (secrets) => stack.plan(edition, settings, secrets),
     secretNames: stack.secretNames,
-    targets: stack.anatomy(edition, settings),
+    targets: stack.faultTargets(edition, settings),
     oneFile,
     ...standalone,
   });

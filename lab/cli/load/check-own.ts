@@ -86,10 +86,6 @@ const stageMembers = Object.keys({
   rest: true,
   observe: true,
   writerReturns: true,
-  // The last three are deprecated names of `timeouts`, `faultTargets` and `runCommand`.
-  patience: true,
-  anatomy: true,
-  order: true,
 } satisfies Record<keyof Stage, true>);
 
 /**

@@ -12,11 +12,8 @@ const codeRoot = fileURLToPath(new URL('../../..', import.meta.url));
 const isCompiled = import.meta.url.endsWith('.js');
 const project = isCompiled ? sourcesOf(dirname(codeRoot)) : codeRoot;
 
-/**
- * Matches imports such as `failover-lab` and `failover-lab/lab/scenario.ts`, and the same with `lab`, the
- * package's former name.
- */
-const packagePath = /^(?:failover-)?lab(?:\/(.+))?$/;
+/** Matches imports such as `failover-lab` and `failover-lab/provisioners/parts/nfs/service.ts`. */
+const packagePath = /^failover-lab(?:\/(.+))?$/;
 
 /**
  * Imports a user's JavaScript or TypeScript file from any folder. Its imports of lab, by path or by package
@@ -89,8 +86,11 @@ const userModulesPlugin: Plugin = {
         path: request.kind === 'require-call' ? file : pathToFileURL(file).href,
         external: true,
       });
-      const exported = exportedFile(path);
-      if (exported !== undefined) return external(exported);
+      if (packagePath.test(path)) {
+        const exported = exportedFile(path);
+        const text = `${path} is not exported; import from 'failover-lab', or a part that its package.json lists`;
+        return exported === undefined ? { errors: [{ text }] } : external(exported);
+      }
       const found = await bundler.resolve(path, { ...request, pluginData: ownRequest });
       if (found.errors.length > 0 || found.external) return found;
       const labFile = runningFile(found.path);
@@ -117,14 +117,15 @@ const userModulesPlugin: Plugin = {
 const ownRequest = Symbol('asked');
 
 /**
- * Resolves an import by package name to a file of the running copy of lab; undefined for any other import.
+ * Resolves an import by package name to a file of the running copy of lab; undefined if the package does not
+ * export it.
  */
 function exportedFile(request: string): string | undefined {
-  const match = packagePath.exec(request);
-  if (match === null) return undefined;
-  const path = match[1] ?? 'index.ts';
-  // Also look in the folder `lab`: in `lab/scenario.ts`, "lab" may mean that folder rather than the package.
-  return runningFile(join(project, path)) ?? runningFile(join(project, 'lab', path));
+  const path = packagePath.exec(request)?.[1];
+  if (path === undefined) return runningFile(join(project, 'index.ts'));
+  const manifest = readFileSync(join(codeRoot, 'package.json'), 'utf8');
+  const { exports } = JSON.parse(manifest) as { exports: Record<string, unknown> };
+  return Object.hasOwn(exports, `./${path}`) ? runningFile(join(project, path)) : undefined;
 }
 
 /**
@@ -137,17 +138,8 @@ function runningFile(path: string): string | undefined {
     .replace(/^dist\//, '');
   if (!/^((lab|provisioners|reports|scenarios)\/|index\.)/.test(relativePath)) return undefined;
   const extension = isCompiled ? '.js' : '.ts';
-  const file = join(codeRoot, currentPath(relativePath).replace(/\.[jt]s$/, '') + extension);
+  const file = join(codeRoot, relativePath.replace(/\.[jt]s$/, '') + extension);
   return existsSync(file) ? file : undefined;
-}
-
-/** Translates the old path of a moved folder to the current one, using the exports of package.json. */
-function currentPath(path: string): string {
-  const manifest = readFileSync(join(codeRoot, 'package.json'), 'utf8');
-  const { exports } = JSON.parse(manifest) as { exports: Record<string, unknown> };
-  const [, folder = '', rest = ''] = /^(lab\/[^/]+)\/(.*)\.[jt]s$/.exec(path) ?? [];
-  const moved = exports[`./${folder}/*.ts`];
-  return typeof moved === 'string' ? moved.replace('./dist/', '').replace('*', rest) : path;
 }
 
 /** Returns true if a path is a source file or a compiled file of lab itself. */

@@ -62,7 +62,7 @@ const StackShape = strictShape({
   errata: z.array(z.looseObject({})),
   secretNames: z.array(nonEmptyText),
   // Returns the networks, daemons and disks that faults can act on.
-  anatomy: method,
+  faultTargets: method,
   service: method,
   preferredActive: method,
   health: method,
@@ -78,7 +78,7 @@ const StackShape = strictShape({
   budget: method,
   timing: method,
   // Returns the time limits for a takeover, a resync and a failback.
-  patience: method,
+  timeouts: method,
   waits: method.optional(),
   readBack: method,
   versionsCommand: nonEmptyText,

@@ -71,8 +71,7 @@ type OwnLabel = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 
 export type EventLabel = keyof typeof logPatterns | OwnLabel;
 
 /**
- * Parses a cluster, kernel or DRBD log line into fields of its event, so that no other code has to parse the
- * text.
+ * Parses a cluster, kernel or DRBD log line into fields of its event.
  */
 export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 'text'>>(
   event: E,

@@ -15,7 +15,7 @@ function placeOn(name: string, node = 'nfs01'): FaultSite {
   const stack = stacks.find((each) => each.name === name);
   if (stack === undefined) throw new Error(`no stack ${name}`);
   const settings = resolveSettings(stack, 'current', {});
-  const targets = stack.anatomy('current', settings);
+  const targets = stack.faultTargets('current', settings);
   if (targets === undefined) throw new Error(`${name} has no anatomy`);
   return { node, targets, topology: stack.topology('current', settings) };
 }

@@ -9,7 +9,7 @@ import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
 import { planOf } from '../stack/plans/plan-of.ts';
 
 function anatomyOf(stack: Stack, changes: Record<string, string> = {}): FaultTargets {
-  const targets = stack.anatomy('current', resolveSettings(stack, 'current', changes));
+  const targets = stack.faultTargets('current', resolveSettings(stack, 'current', changes));
   if (targets === undefined) throw new Error(`${stack.name} has no anatomy`);
   return targets;
 }
@@ -37,7 +37,7 @@ for (const stack of stacks)
     const text = planText(stack);
 
     it('is named for the edition that was run, and for no other', () => {
-      expect(stack.anatomy('period', resolveSettings(stack, 'period', {}))).to.equal(undefined);
+      expect(stack.faultTargets('period', resolveSettings(stack, 'period', {}))).to.equal(undefined);
     });
 
     it('is on networks of its topology, that of the service among them', () => {
@@ -108,7 +108,7 @@ describe('what differs between stacks and settings', () => {
 
   it("waits for Pacemaker's dc-deadtime, which a twin may set", () => {
     const settings = { ...resolveSettings(pacemakerCentos7, 'current', {}), 'property.dc-deadtime': '1min' };
-    const bootAlone = pacemakerCentos7.anatomy('current', settings)?.bootAlone;
+    const bootAlone = pacemakerCentos7.faultTargets('current', settings)?.bootAlone;
     expect(bootAlone?.from).to.include('dc-deadtime=60s');
     expect((bootAlone?.waitMs ?? 0) - anatomyOf(pacemakerCentos7).bootAlone.waitMs).to.equal(40_000);
   });

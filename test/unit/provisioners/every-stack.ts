@@ -61,7 +61,7 @@ export function keepsTheContract(stack: Stack): void {
             terms.reduce((total, term) => total + term.seconds, 0),
             1e-9,
           );
-          expect(stack.patience(values).takeoverMs).to.be.above(1000 * seconds);
+          expect(stack.timeouts(values).takeoverMs).to.be.above(1000 * seconds);
           for (const term of terms) expect(term.from).to.have.length.above(10);
         }
       });

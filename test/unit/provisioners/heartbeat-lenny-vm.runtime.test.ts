@@ -8,7 +8,7 @@ import { topology } from '../../../provisioners/heartbeat-lenny-vm/layout.ts';
 import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { healthScript, membersOf } from './members.ts';
 
-const { health, readBack, active, budget, patience: timeouts, phases } = membersOf(heartbeatLennyVm);
+const { health, readBack, active, budget, timeouts, phases } = membersOf(heartbeatLennyVm);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(heartbeatLennyVm, 'current', overrides);

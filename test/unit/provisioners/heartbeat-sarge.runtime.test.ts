@@ -13,7 +13,7 @@ import { fakeLab } from '../../fakes/lab.ts';
 import { phasesIn } from '../../fixtures/one-stall.ts';
 import { healthScript, membersOf } from './members.ts';
 
-const { health, redundant, budget, patience: timeouts, phases } = membersOf(heartbeatSarge);
+const { health, redundant, budget, timeouts, phases } = membersOf(heartbeatSarge);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(heartbeatSarge, 'current', overrides);

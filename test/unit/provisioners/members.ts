@@ -13,7 +13,7 @@ export function membersOf(stack: Stack) {
     redundant: (lab: Reachable) => stack.redundant(lab as Lab),
     phases: (takeover: Takeover, settings: Settings) => stack.phases(takeover, settings),
     budget: (takeover: Takeover, settings: Settings) => stack.budget(takeover, settings),
-    patience: (settings: Settings) => stack.patience(settings),
+    timeouts: (settings: Settings) => stack.timeouts(settings),
   };
 }
 

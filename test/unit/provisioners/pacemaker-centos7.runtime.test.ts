@@ -10,15 +10,7 @@ import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { crmMonXml } from '../../fixtures/crm-mon.ts';
 import { membersOf } from './members.ts';
 
-const {
-  health,
-  readBack,
-  redundant,
-  active,
-  budget,
-  patience: timeouts,
-  phases,
-} = membersOf(pacemakerCentos7);
+const { health, readBack, redundant, active, budget, timeouts, phases } = membersOf(pacemakerCentos7);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(pacemakerCentos7, 'current', overrides);

@@ -30,7 +30,7 @@ describe('recommended=on', () => {
       ]);
       const settings = resolveSettings(stack, 'current', on);
       expect(stack.topology('current', settings).serialLines).to.have.length(1);
-      expect(stack.anatomy('current', settings)?.networks.serialLine).to.equal(true);
+      expect(stack.faultTargets('current', settings)?.networks.serialLine).to.equal(true);
       expect(() => resolveSettings(stack, 'current', { 'heartbeat.dopd': 'on' })).to.throw('serial line');
     });
 

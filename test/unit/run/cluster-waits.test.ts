@@ -114,9 +114,9 @@ describe('a wait for the cluster', () => {
   });
 
   it('is neither settled nor at rest before a delayed failback is due', async () => {
-    const patience = () => ({ takeoverMs: 30_000, redundancyMs: 1, failbackMs: 30_000 });
+    const timeouts = () => ({ takeoverMs: 30_000, redundancyMs: 1, failbackMs: 30_000 });
     const stack = {
-      patience,
+      timeouts,
       waits: () => ({ ...waits, failback: { server: 'nfs02', afterReturnMs: 90_000 } }),
     };
     const returned = [...healthy, event(0, 'nfs02', 'manager-started')];
@@ -130,8 +130,8 @@ describe('a wait for the cluster', () => {
 
   it('waits for the end of a ban from the preferred server, unless its fault lasts', async () => {
     const failback = { server: 'nfs02', nameInLog: 'nfs02.example.org', afterBanMs: 120_000 };
-    const patience = () => ({ takeoverMs: 30_000, redundancyMs: 1, failbackMs: 30_000 });
-    const stack = { patience, waits: () => ({ ...waits, failback }) };
+    const timeouts = () => ({ takeoverMs: 30_000, redundancyMs: 1, failbackMs: 30_000 });
+    const stack = { timeouts, waits: () => ({ ...waits, failback }) };
     const ban = (at: number, server: string) => ({
       ...event(at, 'nfs01', 'log'),
       source: 'cluster' as const,
@@ -188,7 +188,7 @@ describe('a wait for the cluster', () => {
 
   it('takes a whole cluster for one at rest sooner than one with a fault', async () => {
     const rest = (stage: Stage) => stage.rest();
-    const stack = { patience: () => ({ takeoverMs: 600_000, redundancyMs: 1, failbackMs: 1 }) };
+    const stack = { timeouts: () => ({ takeoverMs: 600_000, redundancyMs: 1, failbackMs: 1 }) };
     const started = [...healthy, event(1, 'nfs02', 'manager-started')];
     expect((await run(started, rest, { stack })).seconds).to.equal(16);
     expect(
@@ -197,7 +197,7 @@ describe('a wait for the cluster', () => {
   });
 
   it('is at rest under a flapping link once the cluster only repeats itself', async () => {
-    const stack = { patience: () => ({ takeoverMs: 1_100_000, redundancyMs: 1, failbackMs: 1 }) };
+    const stack = { timeouts: () => ({ takeoverMs: 1_100_000, redundancyMs: 1, failbackMs: 1 }) };
     const flaps = Array.from({ length: 100 }, (_, n) => [
       { ...event(10 * n + 2, 'nfs01', 'fault-struck', 'flap'), source: 'lab' as const },
       drbd(10 * n + 3, 'nfs01', 'connection:Connecting'),
@@ -241,7 +241,7 @@ describe('a wait for the cluster', () => {
       if (faults?.length === 0) await stage.heal(fault, 'nfs02');
       return faults;
     };
-    const stack = { patience: () => ({ takeoverMs: 600_000, redundancyMs: 1, failbackMs: 1 }) };
+    const stack = { timeouts: () => ({ takeoverMs: 600_000, redundancyMs: 1, failbackMs: 1 }) };
     const rebooted = [
       event(5, 'nfs01', 'fenced', 'nfs02'),
       { ...event(9, 'nfs02', 'address-removed'), source: 'kernel' as const },
@@ -287,7 +287,7 @@ describe('a wait for the cluster', () => {
 });
 
 describe('a wait for a cluster that repeats itself', () => {
-  const stack = { patience: () => ({ takeoverMs: 600_000, redundancyMs: 1, failbackMs: 1 }) };
+  const stack = { timeouts: () => ({ takeoverMs: 600_000, redundancyMs: 1, failbackMs: 1 }) };
   const write = (stage: Stage) => stage.clientsWrite(limit);
   const rest = (stage: Stage) => stage.rest();
 

@@ -37,7 +37,7 @@ async function run(events: readonly TimelineEvent[], writers?: Parameters<typeof
   const times = { stopped: NaN, read: [] as number[] };
   const stack = fakeStack({
     waits: () => waits,
-    patience: () => ({ takeoverMs: 60_000, redundancyMs: 60_000, failbackMs: 300_000 }),
+    timeouts: () => ({ takeoverMs: 60_000, redundancyMs: 60_000, failbackMs: 300_000 }),
     monitors: () =>
       ['nfs01', 'nfs02'].map((node) => ({
         node,

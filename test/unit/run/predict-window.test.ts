@@ -124,7 +124,7 @@ describe('what a window is predicted from', () => {
   });
 
   it('is one blow of a fault that comes and goes at least, and all of them at most', () => {
-    const flapping = { cause: 'none', outageMs: 20_000, eachOutageMs: 5000 } as const;
+    const flapping = { cause: 'none', outageMs: 20_000, minOutageMs: 5000 } as const;
     expect(predicted([], flapping).floorSeconds).to.equal(4.99);
     const { expectedSeconds, band } = predicted([exampleRecord()], flapping);
     const steady = predicted([exampleRecord()], { cause: 'none', outageMs: 5000 });

@@ -48,8 +48,8 @@ describe('the cluster on the stage', () => {
   });
 
   it('names what faults can act on, if the stack defines it', () => {
-    expect(rig({ anatomy: () => fakeTargets }).cluster.faultTargets()).to.equal(fakeTargets);
-    expect(() => rig({ anatomy: () => undefined }).cluster.faultTargets()).to.throw(
+    expect(rig({ faultTargets: () => fakeTargets }).cluster.faultTargets()).to.equal(fakeTargets);
+    expect(() => rig({ faultTargets: () => undefined }).cluster.faultTargets()).to.throw(
       UsageError,
       'the current edition of fake-stack does not define',
     );

@@ -162,7 +162,7 @@ describe('the stage', () => {
   async function windowWith(error: Error, writes: boolean): Promise<{ thrown: Error; waits: number }> {
     let acknowledged = 0;
     const { stage, texts } = await rig(
-      { patience: () => ({ takeoverMs: 300, redundancyMs: 10, failbackMs: 10 }) },
+      { timeouts: () => ({ takeoverMs: 300, redundancyMs: 10, failbackMs: 10 }) },
       {
         get acknowledged() {
           return writes ? (acknowledged += 20) : 0;

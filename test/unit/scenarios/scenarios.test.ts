@@ -90,7 +90,7 @@ for (const scenario of scenarios)
         },
       });
       await scenario.run(stage);
-      const without = fakeStack({ anatomy: () => undefined });
+      const without = fakeStack({ faultTargets: () => undefined });
       const reason = scenario.unsuited?.({ stack: without, ...usual });
       if (asked.length > 0)
         expect(reason).to.equal('the current edition of fake-stack does not define what faults can act on');
@@ -102,7 +102,7 @@ describe('scenarios that make no sense', () => {
   /** Why each is refused on a cluster with this anatomy, by name. */
   const refused = (targets: Partial<FaultTargets>): Record<string, string> => {
     const daemons = fakeTargets.daemons.slice(0, 2);
-    const stack = fakeStack({ anatomy: () => ({ ...fakeTargets, daemons, ...targets }) });
+    const stack = fakeStack({ faultTargets: () => ({ ...fakeTargets, daemons, ...targets }) });
     return Object.fromEntries(
       scenarios.flatMap((scenario) => {
         const reason = scenario.unsuited?.({ stack, ...usual });
@@ -160,7 +160,7 @@ describe('scenarios that make no sense', () => {
       const names = scenarios
         .filter((each) => each.unsuited?.({ stack, edition: 'current', settings }) !== undefined)
         .map(({ name }) => name);
-      const fenced = stack.anatomy('current', settings)?.fences === true;
+      const fenced = stack.faultTargets('current', settings)?.fences === true;
       const expected = fenced
         ? /^(?:(?:kill|hang|minority|quorum|sbd|one-link)-|split-brain$)/
         : /^(?:(?:kill|hang|minority|quorum|sbd|one-link|fence)-|fencing-race$|maintenance$)/;

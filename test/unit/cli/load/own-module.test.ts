@@ -31,18 +31,11 @@ describe('a module of the user', function () {
     expect(module['UsageError']).to.be.a('function').and.equal(running['UsageError']);
   });
 
-  it('gets it by the name of the package, too, by which old files still call it lab', async () => {
-    const names = [
-      'failover-lab',
-      'lab',
-      'failover-lab/lab/faults/halt.ts',
-      'lab/lab/faults/halt.ts',
-      'lab/faults/halt.ts',
-    ];
-    const lines = names.map((name, i) => `import { halt as h${i} } from '${name}';`);
-    const all = names.map((_, i) => `h${i}`).join(', ');
-    const module = await imported({ 'mine.ts': `${lines.join('\n')}\nexport const all = [${all}];` });
-    expect(new Set(module['all'] as unknown[]).size).to.equal(1);
+  it('gets it by the name of the package, too', async () => {
+    const part = 'provisioners/parts/nfs/service.ts';
+    const module = await imported({ 'mine.ts': `export { nfsService } from 'failover-lab/${part}';` });
+    const running = (await import(pathToFileURL(join(project, part)).href)) as typeof module;
+    expect(module['nfsService']).to.be.a('function').and.equal(running['nfsService']);
   });
 
   it('imports its own files and packages, and knows where they are', async () => {
@@ -69,6 +62,10 @@ describe('a module of the user', function () {
   it('is refused with the line of what is wrong', async () => {
     for (const [text, problem] of [
       ['\nexport const = 3;', /mine\.ts, line 2: Expected identifier/],
+      [
+        "\nimport 'failover-lab/lab/faults/halt.ts';",
+        /mine\.ts, line 2: failover-lab\/lab\/faults\/halt\.ts is not exported/,
+      ],
       ["\n\nimport './nothing.ts';", /mine\.ts, line 3: Could not resolve ".\/nothing.ts"/],
       [
         "import {\n  hlat,\n} from 'failover-lab';\nexport { hlat };",

@@ -84,14 +84,6 @@ describe('a scenario of the user’s own', function () {
     expect(window).to.contain('minOutageMs=0').and.contain('outageEnds=replication-lost');
   });
 
-  it('may import from the earlier path of a folder', () =>
-    inFolder(async (folder) => {
-      const file = join(folder, 'mine.ts');
-      const imports = "import { debian12 } from 'failover-lab/lab/platforms/debian-12.ts';\n";
-      await writeFile(file, imports + source({ title: 'debian12.name' }));
-      expect((await loadScenario(file)).title).to.equal('debian-12');
-    }));
-
   it('is meant by a path alone: a bare word is a name', async () => {
     expect((await scenarioFrom('hard-halt', '/')).name).to.equal('hard-halt');
     expect((await failureOf(scenarioFrom('mine', '/'))).message).to.equal("unknown scenario 'mine'");

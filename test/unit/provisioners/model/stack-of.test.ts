@@ -7,11 +7,12 @@ import { inFolder } from '../../cli/run-lab.ts';
 
 const described = `
 import { heartbeatSarge, stackOf, type ClusterModel, type Settings } from 'failover-lab';
-import { layout, topology } from 'failover-lab/provisioners/heartbeat-sarge/layout.ts';
-import { volumeOf } from 'failover-lab/provisioners/parts/cluster/machines.ts';
+import { fourMachines, volumeOf } from 'failover-lab/provisioners/parts/cluster/machines.ts';
 import { heartbeat } from 'failover-lab/provisioners/parts/heartbeat/manager.ts';
+import { howtoLayout } from 'failover-lab/provisioners/parts/heartbeat/nfs-howto.ts';
 import { nfsService } from 'failover-lab/provisioners/parts/nfs/service.ts';
 
+const layout = { ...howtoLayout, clientMountPoint: '/data' };
 const nfs = nfsService(layout, { version: '3', options: 'hard', intervalMs: 100, attach: () => '' });
 const cluster = (settings: Settings): ClusterModel => ({
   manager: heartbeat(settings, { networks: ['cluster'], links: ['eth1'], log: '/var/log/ha-log' }),
@@ -24,7 +25,7 @@ export const stack = stackOf({
   title: 'Mine',
   settings: heartbeatSarge.settings,
   validate: () => [],
-  topology,
+  topology: () => fourMachines('everything'),
   plan: () => ({ title: 'My plan', introduction: [], sections: [] }),
   cluster,
 });
