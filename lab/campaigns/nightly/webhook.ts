@@ -1,3 +1,4 @@
+import pRetry from 'p-retry';
 import { counted } from '../../util/text/counted.ts';
 import { messageOf } from '../../util/errors.ts';
 import { pause } from '../../util/time/wait.ts';
@@ -53,7 +54,7 @@ const longestPauseMs = 120_000;
 /**
  * Posts to a webhook. Retries if there is no answer or the status is 408, 429 or 5xx, and honours
  * Retry-After. Does not follow redirects. Never throws. By default this takes at most 47 s, and with
- * Retry-After at most 400 s.
+ * Retry-After at most 410 s.
  * @returns undefined on success, or else an error message. The message omits the path of the URL, which may
  *   contain a secret
  */
@@ -63,20 +64,28 @@ export async function notify(
   { signal, retries = 3, timeoutMs = 10_000, firstPauseMs = 1000, wait = pause }: NotifyOptions = {},
 ): Promise<string | undefined> {
   const host = URL.canParse(url) ? new URL(url).host : 'the webhook';
-  for (let tries = 1; ; tries += 1) {
-    const failure = await post(url, JSON.stringify(body), timeoutMs, signal);
-    if (failure === undefined) return undefined;
-    const { problem, retryAfterMs } = failure;
-    if (retryAfterMs !== undefined && tries <= retries)
-      await wait(Math.max(firstPauseMs * 2 ** (tries - 1), retryAfterMs), signal).catch(() => undefined);
-    if (retryAfterMs === undefined || tries > retries || signal?.aborted === true)
-      return `cannot notify ${host} after ${counted(tries, 'attempt')}: ${problem}`;
-  }
+  let tries = 0;
+  let failure: Failure | undefined;
+  const attempt = async (): Promise<void> => {
+    tries += 1;
+    failure = await post(url, JSON.stringify(body), timeoutMs, signal);
+    if (failure !== undefined) throw new Error(failure.problem);
+  };
+  const shouldRetry = async (): Promise<boolean> => {
+    const retryAfterMs = failure?.retryAfterMs;
+    if (retryAfterMs !== undefined) await wait(retryAfterMs, signal);
+    return retryAfterMs !== undefined;
+  };
+  return await pRetry(attempt, { retries, minTimeout: firstPauseMs, shouldRetry, signal }).then(
+    () => undefined,
+    (error: unknown) =>
+      `cannot notify ${host} after ${counted(tries, 'attempt')}: ${failure?.problem ?? messageOf(error)}`,
+  );
 }
 
 interface Failure {
   problem: string;
-  /** Shortest pause before the next attempt; undefined if retrying is pointless. */
+  /** The pause that the server has asked for; undefined if retrying is pointless. */
   retryAfterMs?: number;
 }
 

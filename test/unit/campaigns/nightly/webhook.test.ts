@@ -126,7 +126,7 @@ describe('a webhook', () => {
       expect(await notify(url, body, { ...quick, wait })).to.equal(undefined);
       expect(heard).to.have.length(4);
     });
-    expect(pauses).to.deep.equal([7000, 120_000, 4]);
+    expect(pauses).to.deep.equal([7000, 120_000, 0]);
   });
 
   it('that redirects is not followed', () =>
