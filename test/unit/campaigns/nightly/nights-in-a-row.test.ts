@@ -120,7 +120,7 @@ describe('nights in a row', () => {
     /** Writes a baseline with the runs of these nights. */
     async function writeBaseline(by: 'hand' | 'unchanged'): Promise<void> {
       const { nights } = await readNights(out);
-      const [{ cell = '' } = {}] = nights[0]?.attempts ?? [];
+      const cell = nights[0]?.cells[0]?.key ?? '';
       const runs = nights.flatMap(({ attempts }) => attempts.map((attempt) => attempt.run));
       const accepted = { runs, anchor: runs, automaticLosses: [], last: { night: newest(), by } };
       const baseline = { schema: 1, cells: { [cell]: { [aHostClass]: accepted } } };
