@@ -5,7 +5,7 @@ import { judgeNight } from './regressions/judge-night.ts';
 import { readSources, versionsOf } from './regressions/read-nights.ts';
 import { Rules, type Judgement } from '../../results/nights/judgement.ts';
 import type { NightReport } from '../../results/nights/night-report.ts';
-import { changeBaseline } from '../../results/store/baseline-file.ts';
+import { changeBaseline, migrateBaselineFile } from '../../results/store/baseline-file.ts';
 import { readJudgement, saveJudgement } from '../../results/store/judgement-file.ts';
 import { nightDirectory, readNights } from '../../results/store/night-files.ts';
 import { openStore } from '../../results/store/open-store.ts';
@@ -76,7 +76,10 @@ export async function concludeNight(
     });
   const directory = nightDirectory(out, nightId);
   if (!reportsOnly)
-    await noteIfFails('the judgement could not be saved', () => saveJudgement(out, judgement));
+    await noteIfFails('the judgement could not be saved', async () => {
+      await migrateBaselineFile(out);
+      await saveJudgement(out, judgement);
+    });
   if (reports !== undefined) await noteIfFails(`${reports} could not be created`, () => makeFolder(reports));
   for (const { file, render } of writers)
     await noteIfFails(`${file} of ${nightId} could not be written`, async () => {

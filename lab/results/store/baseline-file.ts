@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { migratedBaseline, OlderBaseline } from '../migrations/older-baseline.ts';
 import { Baseline } from '../nights/baseline.ts';
 import { HostError, hostFailure } from '../../util/errors.ts';
-import { reasonOf } from '../../util/input/strict-schema.ts';
+import { readJson, reasonOf } from '../../util/input/strict-schema.ts';
 import { regressedRunsIn } from './judgement-file.ts';
 import { withIndexLock } from './open-store.ts';
 import { readIfExists, replaceFile } from '../../util/files/files.ts';
@@ -52,4 +52,13 @@ export async function changeBaseline(
       throw hostFailure(`cannot write ${file}`, error, hint);
     }
   });
+}
+
+/**
+ * Writes a baseline of version 1 in the current format. Its migration trusts the stored judgements, so this must
+ * happen before a night is judged by today's rules and stored again.
+ */
+export async function migrateBaselineFile(folder: string): Promise<void> {
+  const older = await readJson(join(folder, baselineFile), OlderBaseline);
+  if (older !== undefined) await changeBaseline(folder, (baseline) => baseline);
 }

@@ -148,6 +148,7 @@ describe('nights in a row', () => {
       it(`stay red for ${harm} that was accepted automatically`, async () => {
         await keepWhole(out, nightOf([...runs], { id: newest() }));
         await writeBaseline('unchanged');
+        expect(await judge(), 'that night, if it is resumed or merged again').to.equal(1);
         expect(await night([...runs])).to.equal(1);
         expect(await night([...runs])).to.equal(1);
         expect(await acceptedCells()).to.have.length(1);
