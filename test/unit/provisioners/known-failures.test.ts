@@ -2,12 +2,14 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { isDue, resultsIn } from '../../../bench/results-tables.ts';
 import { stackNamed, stacks } from '../../../lab/cli/registry.ts';
-import { harmfulErrors } from '../../../lab/results/clients/client-errors.ts';
+import { judgeNight } from '../../../lab/campaigns/nightly/regressions/judge-night.ts';
+import type { RunSummary } from '../../../lab/results/run-summary.ts';
 import type { BuiltInFailure } from '../../../lab/results/nights/known-failure.ts';
 import { summaryOf } from '../../../lab/results/summarise.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { knownFailures } from '../../../provisioners/parts/known-failures.ts';
 import { galleryRun } from '../../fixtures/gallery.ts';
+import { nightWith, runsOf } from '../campaigns/nightly/regressions/night-of.ts';
 
 const page = readFileSync(new URL('../../../docs/results.md', import.meta.url), 'utf8');
 const results = new Map(
@@ -19,25 +21,28 @@ const listed = new Map<string, BuiltInFailure>(
   ),
 );
 
-/** docs/results.md shows that these cells fail, but neither it nor a stored record shows which check. */
-const withoutEvidence = [
-  'pacemaker-centos7/standby-loss',
-  'pacemaker-centos7/replication-cut',
-  'pacemaker-centos7/resync-under-load',
-  'pacemaker-centos7/disk-stall',
-  'pacemaker-centos7/both-servers-down',
-  'pacemaker-centos7/degraded-boot',
-  'pacemaker-centos7/both-disks-fail',
-  'heartbeat-etch-apache/hang-heartbeat',
-  'heartbeat-etch-iscsi/kill-heartbeat',
-  'heartbeat-etch-iscsi/hang-heartbeat',
-  'heartbeat-etch-iscsi/both-disks-fail',
-];
+/** What real runs of failing cells have shown in virtual time, from their summaries. */
+const failedCells = readFileSync(new URL('../../fixtures/failed-cells.jsonl', import.meta.url), 'utf8')
+  .trim()
+  .split('\n')
+  .map((line) => JSON.parse(line) as FailedCell);
 
-/**
- * Records of built-in scenarios on built-in stacks. The checks of all other entries follow from the text of
- * docs/results.md.
- */
+interface FailedCell extends Pick<RunSummary, 'seed' | 'lost' | 'damaged' | 'lock' | 'errors'> {
+  cell: string;
+  checks: string[];
+}
+
+/** Returns the regressions of a first night with one run that has this harm. */
+function regressionsOf(harm: Partial<RunSummary>, builtInFailure: BuiltInFailure | undefined): string[] {
+  const input = nightWith(runsOf('tonight', [28], { verdict: 'fail', ...harm }), { history: new Map() });
+  const cells = input.night.cells.map((cell) => ({ ...cell, builtInFailure }));
+  return judgeNight({ ...input, night: { ...input.night, cells } })
+    .cells.flatMap(({ findings }) => findings)
+    .filter(({ weight }) => weight === 'regression')
+    .map(({ message }) => message);
+}
+
+/** Records of built-in scenarios on built-in stacks. */
 const records = [
   'both-disks',
   'attempt-reset',
@@ -67,7 +72,7 @@ describe('the known failures of the built-in stacks', () => {
     const failing = [...results]
       .filter(([key, text]) => text.startsWith('**fail**') || failsByChance(key))
       .map(([key]) => key);
-    expect([...listed.keys(), ...withoutEvidence].sort()).to.deep.equal(failing.sort());
+    expect([...listed.keys()].sort()).to.deep.equal(failing.sort());
   });
 
   it('lose as many writes as docs/results.md shows, within 20 %', () => {
@@ -80,16 +85,20 @@ describe('the known failures of the built-in stacks', () => {
   });
 
   for (const name of records)
-    it(`have the checks and errors of the record ${name}`, () => {
-      const run = summaryOf(galleryRun(name), null);
-      expect(run.settings).to.deep.equal(resolveSettings(stackNamed(run.stack), 'current', {}));
-      const { checks = [], errors = [] } = listed.get(`${run.stack}/${run.scenario}`) ?? {};
-      const failed = run.failed
-        .filter((check) => check.verdict === 'fail' && check.name !== 'no-acknowledged-write-lost')
-        .map((check) => check.name);
-      expect(checks).to.have.members(failed);
-      expect(errors).to.have.members(
-        Object.keys(harmfulErrors(run.errors, { lock: run.lock, diskWasFull: false })),
+    it(`keep a night with the record ${name} green`, () => {
+      const { stack, scenario, settings, failed, errors, lost, damaged, lock } = summaryOf(
+        galleryRun(name),
+        null,
       );
+      expect(settings).to.deep.equal(resolveSettings(stackNamed(stack), 'current', {}));
+      const harm = { failed, errors, lost, damaged, lock };
+      expect(regressionsOf(harm, listed.get(`${stack}/${scenario}`))).to.deep.equal([]);
+    });
+
+  for (const { cell, checks, ...figures } of failedCells)
+    it(`keep a night with ${cell} green, which would be red without them`, () => {
+      const failed = checks.map((name) => ({ name, verdict: 'fail' as const, message: '' }));
+      expect(regressionsOf({ ...figures, failed }, listed.get(cell))).to.deep.equal([]);
+      expect(regressionsOf({ ...figures, failed }, undefined)).not.to.deep.equal([]);
     });
 });
