@@ -9,11 +9,14 @@ const wrongServer = 'service-on-expected-node';
 const notAtRest = 'came-to-rest';
 
 /**
- * Both servers become active, and DRBD refuses to reconnect afterwards. Whether a stall exceeds its limit, or
- * a lock is lost, depends on the timing.
+ * Both servers become active, and DRBD refuses to reconnect afterwards. It depends on the timing whether a stall
+ * exceeds its limit, whether a lock is lost, and which server keeps the service.
  */
-const splitBrain = [twoActive, notRedundant, longStall];
+const splitBrain = [twoActive, notRedundant, longStall, wrongServer];
 const nfsSplitBrain = [...splitBrain, lostLocks];
+
+/** A standby with old data takes over, and DRBD refuses to reconnect, so the service cannot move back. */
+const staleTakeover = [notRedundant, wrongServer];
 
 const stalls: BuiltInFailure = { checks: [longStall] };
 /** The length of the stall depends on which packets are lost. */
@@ -32,7 +35,7 @@ const softMount: BuiltInFailure = { checks: [failedWrites], errors: ['EIO'] };
 function centosRestart(...checks: string[]): BuiltInFailure {
   return { checks: [failedWrites, lostLocks, ...checks], errors: ['EACCES', 'EIO'] };
 }
-const centosSplitBrain = centosRestart(...splitBrain, wrongServer);
+const centosSplitBrain = centosRestart(...splitBrain);
 
 /**
  * The known failures of the built-in stacks with their default settings, by stack and scenario. They do not
@@ -57,7 +60,7 @@ export const knownFailures: Readonly<Record<string, Readonly<Record<string, Buil
     'freeze-and-thaw': { lostWrites: 164, checks: nfsSplitBrain },
     'kill-heartbeat': silentHeartbeat,
     'hang-heartbeat': silentHeartbeat,
-    'stale-standby': { lostWrites: 797, checks: [notRedundant] },
+    'stale-standby': { lostWrites: 797, checks: staleTakeover },
     'interface-down': { lostWrites: 177, checks: nfsSplitBrain },
     'cut-while-booting': { lostWrites: 1169, checks: nfsSplitBrain },
     'both-disks-fail': turnsReadOnly,
@@ -82,7 +85,7 @@ export const knownFailures: Readonly<Record<string, Readonly<Record<string, Buil
     'disk-stall': softMount,
     'both-servers-down': centosRestart(),
     'degraded-boot': centosRestart(),
-    'stale-standby': { lostWrites: 154, ...centosRestart(notRedundant, wrongServer) },
+    'stale-standby': { lostWrites: 154, ...centosRestart(...staleTakeover) },
     'replaced-machine': centosRestart(),
     'interface-down': centosRestart(longStall, twoActive, notAtRest),
     'cut-while-booting': { lostWrites: 310, ...centosSplitBrain },
@@ -101,7 +104,7 @@ export const knownFailures: Readonly<Record<string, Readonly<Record<string, Buil
     'freeze-and-thaw': { lostWrites: 76, checks: splitBrain },
     'kill-heartbeat': silentHeartbeat,
     'hang-heartbeat': silentHeartbeat,
-    'stale-standby': { lostWrites: 102, checks: [notRedundant] },
+    'stale-standby': { lostWrites: 102, checks: staleTakeover },
     'interface-down': stalls,
     'cut-while-booting': { lostWrites: 2068, checks: splitBrain },
     'busy-mount': stalls,
@@ -118,7 +121,7 @@ export const knownFailures: Readonly<Record<string, Readonly<Record<string, Buil
     'kill-heartbeat': silentHeartbeat,
     'hang-heartbeat': silentHeartbeat,
     'kill-tgtd': stalls,
-    'stale-standby': { lostWrites: 1858, checks: [notRedundant] },
+    'stale-standby': { lostWrites: 1858, checks: staleTakeover },
     'interface-down': { lostWrites: 330, checks: splitBrain },
     'cut-while-booting': { lostWrites: 2290, checks: splitBrain },
     'both-disks-fail': { checks: [failedWrites], errors: ['ENODATA'] },
@@ -133,7 +136,7 @@ export const knownFailures: Readonly<Record<string, Readonly<Record<string, Buil
     'split-brain': { lostWrites: 180 },
     'one-way-cut': { lostWrites: 316, checks: splitBrain },
     'freeze-and-thaw': { lostWrites: 60, checks: splitBrain },
-    'stale-standby': { lostWrites: 292, checks: [notRedundant] },
+    'stale-standby': { lostWrites: 292, checks: staleTakeover },
     'interface-down': stalls,
     'cut-while-booting': { lostWrites: 1030, checks: splitBrain },
     'busy-mount': stalls,
