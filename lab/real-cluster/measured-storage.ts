@@ -49,7 +49,8 @@ function pathOnThisComputer({
 
 async function sharesFileSystem(storage: Storage, target: Storage): Promise<boolean> {
   if (isWithin(storage.path, target.path)) return true;
-  const [own, measured] = [storage.fileSystem, target.fileSystem];
+  const own = storage.fileSystem;
+  const measured = target.fileSystem;
   if (own === undefined || own.device !== measured?.device) return false;
   if (isOnNetwork(measured.mount) || isWithin(own.innerPath, measured.innerPath)) return true;
   // The disks of the system itself are not a cluster's storage, so only the target's folder counts there.
