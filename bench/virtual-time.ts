@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { qemuProvider } from '../lab/providers/qemu.ts';
-import { up } from '../lab/run/run.ts';
+import { up } from '../lab/run/cluster/life-cycle.ts';
 import { resolveSettings } from '../lab/stack/settings.ts';
 import { hostClock } from '../lab/util/time/lab-clock.ts';
 import { silent } from '../lab/util/progress.ts';

@@ -1,7 +1,7 @@
 import type { WriterData } from '../probe.ts';
 import { flappingMs, hasRecovered } from '../results/clients/recovery.ts';
 import type { RunRecord } from '../results/record.ts';
-import type { Journal } from '../run/journal.ts';
+import type { Journal } from '../run/observe/journal.ts';
 import type { Applications } from '../run/writers/applications.ts';
 import type { LockWatch } from '../run/writers/lock-watch.ts';
 import type { ReadBackResult } from '../stack.ts';

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FaultCommand } from '../results/measurement.ts';
-import { round, type Journal } from '../run/journal.ts';
+import { round, type Journal } from '../run/observe/journal.ts';
 import { unlessThrows } from '../util/errors.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Access } from './access/channel.ts';

@@ -1,5 +1,5 @@
-import { startJournal } from '../run/journal.ts';
-import { untilAllWrite, untilOnSchedule } from '../run/writers.ts';
+import { startJournal } from '../run/observe/journal.ts';
+import { untilAllWrite, untilOnSchedule } from '../run/writers/writer-waits.ts';
 import { awaitAll } from '../util/concurrent.ts';
 import { lockPairOf } from './clients/lock-pair.ts';
 import { findReaders } from './clients/find-readers.ts';

@@ -1,7 +1,7 @@
 import { flappingMs, unendedTrouble } from '../results/clients/recovery.ts';
 import type { Period } from '../results/events/timeline.ts';
 import type { EndReason } from '../results/measurement.ts';
-import type { Journal } from '../run/journal.ts';
+import type { Journal } from '../run/observe/journal.ts';
 import { pause } from '../util/time/wait.ts';
 import type { Client } from './clients/prepare-client.ts';
 import { intervalMsOf, type FollowedWriter } from './clients/workloads.ts';

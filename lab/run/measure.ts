@@ -13,18 +13,18 @@ import {
 } from '../util/errors.ts';
 import { hostWork, labClock } from '../util/time/lab-clock.ts';
 import type { Progress } from '../util/progress.ts';
-import { takeFinalReadings, waitForClients, type FinalReadings } from './after-scenario.ts';
-import { recordOfFacts, withExpectations, type RunMaterial } from './build-record.ts';
-import { watchConsoles } from './consoles.ts';
-import { delayFirstFault, drawFaultDelay, type Repeat } from './fault-delay.ts';
-import { collectLogs } from './final-state.ts';
-import { hostFacts } from './host-facts.ts';
+import { takeFinalReadings, waitForClients, type FinalReadings } from './stage/after-scenario.ts';
+import { recordOfFacts, withExpectations, type RunMaterial } from './record/build-record.ts';
+import { watchConsoles } from './observe/consoles.ts';
+import { delayFirstFault, drawFaultDelay, type Repeat } from './stage/fault-delay.ts';
+import { collectLogs } from './stage/final-state.ts';
+import { hostFacts } from './observe/host-facts.ts';
 import type { HealthyInspection } from './inspection/inspect-lab.ts';
-import { startJournal, type Journal } from './journal.ts';
-import { droppedEventResults, judgeAfterFailedCommand, judgeRun } from './judge-run.ts';
-import { newSession } from './session.ts';
-import type { LabSpec } from './spec.ts';
-import { openStage, type OpenStage } from './stage.ts';
+import { startJournal, type Journal } from './observe/journal.ts';
+import { droppedEventResults, judgeAfterFailedCommand, judgeRun } from './record/judge-run.ts';
+import { newSession } from './observe/session.ts';
+import type { LabSpec } from './cluster/spec.ts';
+import { openStage, type OpenStage } from './stage/stage.ts';
 import type { StartLockWatch } from './writers/lock-watch.ts';
 
 export interface MeasureOptions {

@@ -4,10 +4,10 @@ import { InterruptedError, LabError, UsageError, messageOf } from '../util/error
 import type { Progress } from '../util/progress.ts';
 import { startLockWatch } from './writers/lock-watch.ts';
 import { startWriter } from './writers/start-writer.ts';
-import { emptyRecord } from './build-record.ts';
-import { labDirectory, withLock } from './lab-folder.ts';
+import { emptyRecord } from './record/build-record.ts';
+import { labDirectory, withLock } from './cluster/lab-folder.ts';
 import { saveRecord, runOnLab, type ScenarioOptions } from './scenario-run.ts';
-import type { LabSpec } from './spec.ts';
+import type { LabSpec } from './cluster/spec.ts';
 
 export type RunOptions = Omit<ScenarioOptions, 'startWriter' | 'startLockWatch' | 'breakpoint'>;
 

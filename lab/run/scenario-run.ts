@@ -7,12 +7,12 @@ import type { Scenario } from '../scenario.ts';
 import { whyUnsupported } from '../stack/provider-support.ts';
 import { InfrastructureError } from '../util/errors.ts';
 import { shellQuote } from '../util/programs/shell-quote.ts';
-import { emptyRecord } from './build-record.ts';
+import { emptyRecord } from './record/build-record.ts';
 import { readHealthyInspection } from './inspection/inspect-lab.ts';
-import { labDirectory, markDirty, readLabJson } from './lab-folder.ts';
+import { labDirectory, markDirty, readLabJson } from './cluster/lab-folder.ts';
 import { measure, type MeasureOptions } from './measure.ts';
-import type { LabSpec } from './spec.ts';
-import { bringUp } from './up.ts';
+import type { LabSpec } from './cluster/spec.ts';
+import { bringUp } from './cluster/up.ts';
 
 export interface ScenarioOptions extends MeasureOptions {
   /** The results folder. */

@@ -1,6 +1,6 @@
 // A runner that injects one fault and then waits to be killed: inject.ts HOME CASES INDEX TTL injected|proven
 import type { FaultCase } from './fault-case.ts';
-import { attach } from '../../lab/run/run.ts';
+import { attach } from '../../lab/run/cluster/life-cycle.ts';
 import { hostClock, hostWork } from '../../lab/util/time/lab-clock.ts';
 import { pause } from '../../lab/util/time/wait.ts';
 import { specIn } from './spec.ts';

@@ -1,5 +1,5 @@
 import { qemuProvider } from '../../lab/providers/qemu.ts';
-import type { LabSpec } from '../../lab/run/spec.ts';
+import type { LabSpec } from '../../lab/run/cluster/spec.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../provisioners/heartbeat-sarge.ts';
 import { quickCluster } from '../frozen-clusters.ts';

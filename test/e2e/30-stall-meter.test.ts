@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { measureFreezes } from '../../bench/stall-meter.ts';
 import { silent } from '../../lab/util/progress.ts';
 import { qemuProvider } from '../../lab/providers/qemu.ts';
-import { up } from '../../lab/run/run.ts';
+import { up } from '../../lab/run/cluster/life-cycle.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../provisioners/heartbeat-sarge.ts';
 import { workFolder } from './rig.ts';

@@ -6,7 +6,7 @@ import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
 import type { WriterData, RunningWriter, StartWriter } from '../../lab/probe.ts';
 import type { Progress } from '../../lab/util/progress.ts';
 import type { Lab, Provider } from '../../lab/provider.ts';
-import type { LabSpec } from '../../lab/run/spec.ts';
+import type { LabSpec } from '../../lab/run/cluster/spec.ts';
 import type { Stack } from '../../lab/stack.ts';
 import { fakeTopology } from './lab.ts';
 import { fakeTargets } from './stage.ts';

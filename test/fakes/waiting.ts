@@ -1,6 +1,6 @@
-import { watchCluster } from '../../lab/run/cluster-watch.ts';
-import type { WaitContext } from '../../lab/run/cluster-waits.ts';
-import { startJournal } from '../../lab/run/journal.ts';
+import { watchCluster } from '../../lab/run/observe/cluster-watch.ts';
+import type { WaitContext } from '../../lab/run/stage/cluster-waits.ts';
+import { startJournal } from '../../lab/run/observe/journal.ts';
 
 /** For a cluster that reports no events, so that waits ask it again and again. */
 export function blindWaiting(journal = startJournal()): WaitContext {

@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { existingLab, specOf } from '../../lab/cli/labs/request.ts';
 import { serversOf } from '../../lab/machines/topology.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { attach } from '../../lab/run/run.ts';
+import { attach } from '../../lab/run/cluster/life-cycle.ts';
 import { lab, startLab, workFolder } from '../e2e/rig.ts';
 import { setOptions } from '../frozen-clusters.ts';
 import { cableTo } from './cable.ts';

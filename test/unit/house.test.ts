@@ -76,7 +76,7 @@ describe('the rules of the house', () => {
     ['lab/results/record.ts', "console.log('hello');\n", 'no-console', 'console'],
     ['lab/results/record.ts', '/* eslint-disable no-console */\nconsole.log(1);\n', 'no-console', 'console'],
     ['reports/run/html.ts', "process.stdout.write('x');\n", 'no-restricted-properties', 'only lab/cli'],
-    ['lab/run/run.ts', 'process.exitCode = 1;\n', 'no-restricted-properties', 'only lab/cli'],
+    ['lab/run/cluster/life-cycle.ts', 'process.exitCode = 1;\n', 'no-restricted-properties', 'only lab/cli'],
   ];
   for (const [file, source, rule, says] of violations)
     it(`condemn ${JSON.stringify(source.split('\n')[0])} in ${file}`, async () => {

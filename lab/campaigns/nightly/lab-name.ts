@@ -5,7 +5,7 @@ import { shortHash } from '../../util/ids/short-hash.ts';
 type LabOfCell = Pick<NightCell, 'stack' | 'edition' | 'label'>;
 
 export const labPrefix = 'night-';
-/** The maximum length of a lab's name; see lab/run/lab-folder.ts. */
+/** The maximum length of a lab's name; see lab/run/cluster/lab-folder.ts. */
 const maxLength = 31;
 
 /**

@@ -14,7 +14,7 @@ import type { KnownParts, PlannedCell } from './matrix.ts';
 import { needsAttention, tasksInOrder, type CellHistory, type Task } from './order.ts';
 import type { HasCapacity } from './schedule.ts';
 import type { RunHost } from '../../run/run-once.ts';
-import type { KnownLab, OwnStack } from '../../run/lab-folder.ts';
+import type { KnownLab, OwnStack } from '../../run/cluster/lab-folder.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 import { readOrEmpty } from '../../util/files/files.ts';
 import { cpuFacts } from '../../machines/host/processor.ts';

@@ -4,7 +4,7 @@ import { constants, copyFile, link, readdir, rm } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { qemuProvider } from '../../providers/qemu.ts';
 import { healthyFile } from '../../run/inspection/inspect-lab.ts';
-import { labDirectory } from '../../run/lab-folder.ts';
+import { labDirectory } from '../../run/cluster/lab-folder.ts';
 import { hostFailure } from '../../util/errors.ts';
 import { holdLock, lockPurpose } from '../../util/files/file-lock.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';

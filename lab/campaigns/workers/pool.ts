@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { emptyRecord } from '../../run/build-record.ts';
-import { drawFaultDelay } from '../../run/fault-delay.ts';
+import { emptyRecord } from '../../run/record/build-record.ts';
+import { drawFaultDelay } from '../../run/stage/fault-delay.ts';
 import type { FinishedRun, runOnce } from '../../run/run-once.ts';
-import { down } from '../../run/run.ts';
+import { down } from '../../run/cluster/life-cycle.ts';
 import { saveRecord } from '../../run/scenario-run.ts';
-import type { LabSpec } from '../../run/spec.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
 import { scenarioFiles } from '../../scenario.ts';
 import { HostError } from '../../util/errors.ts';
 import { openPoolFolder, removeHome } from './copies.ts';

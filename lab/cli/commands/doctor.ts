@@ -13,7 +13,7 @@ import { imageIsBuilt } from '../../providers/qemu/image.ts';
 import { machineFolder } from '../../providers/virtualbox/diagnose.ts';
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { lacksCompiler } from '../../providers/qemu/virtual-time/plugin.ts';
-import { labsHome } from '../../run/lab-folder.ts';
+import { labsHome } from '../../run/cluster/lab-folder.ts';
 import { named } from '../../util/input/did-you-mean.ts';
 import type { Progress } from '../../util/progress.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';

@@ -1,6 +1,6 @@
 import { healLab } from '../../faults/parts/heal-lab.ts';
-import { onRunningLab } from '../../run/run.ts';
-import { letSettle } from '../../run/settle.ts';
+import { onRunningLab } from '../../run/cluster/life-cycle.ts';
+import { letSettle } from '../../run/cluster/settle.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';

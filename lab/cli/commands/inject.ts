@@ -1,7 +1,7 @@
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { howItEnds } from '../../faults/parts/how-it-ends.ts';
 import { serversOf } from '../../machines/topology.ts';
-import { inject } from '../../run/run.ts';
+import { inject } from '../../run/cluster/life-cycle.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { faultNamed } from '../../faults/parts/catalogue.ts';
 import { assignments, parseSecondsToMs } from '../options.ts';

@@ -1,7 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
 import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { labsHome } from '../../run/lab-folder.ts';
+import { labsHome } from '../../run/cluster/lab-folder.ts';
 import { providerCapabilities } from '../../provider.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';

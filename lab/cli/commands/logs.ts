@@ -1,8 +1,8 @@
-import { labsHome } from '../../run/lab-folder.ts';
+import { labsHome } from '../../run/cluster/lab-folder.ts';
 import { messageOf } from '../../util/errors.ts';
 import type { Lab } from '../../provider.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
-import { attach } from '../../run/run.ts';
+import { attach } from '../../run/cluster/life-cycle.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { choiceOf, countOf } from '../options.ts';
 import { print, printJson, printNote } from '../output.ts';

@@ -12,7 +12,7 @@ import {
 import { runPrepared } from '../../campaigns/nightly/run-prepared.ts';
 import { isVirtual } from '../../results/host-class.ts';
 import type { Night } from '../../results/nights/night.ts';
-import { labsHome } from '../../run/lab-folder.ts';
+import { labsHome } from '../../run/cluster/lab-folder.ts';
 import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';

@@ -9,7 +9,7 @@ import type { ExecResult, Machine } from '../../machines/machine.ts';
 import type { ShellAccess } from '../../provider.ts';
 import { atHostPace } from '../../util/time/lab-clock.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
-import { attach } from '../../run/run.ts';
+import { attach } from '../../run/cluster/life-cycle.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { parseSecondsToMs } from '../options.ts';
 import { printJson } from '../output.ts';

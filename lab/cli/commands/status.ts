@@ -1,8 +1,8 @@
 import { activeFaults } from '../../faults/parts/standing-faults.ts';
-import { attach } from '../../run/run.ts';
+import { attach } from '../../run/cluster/life-cycle.ts';
 import { exitCode, messageOf } from '../../util/errors.ts';
 import { listLabs, unfinishedLabs, unfinishedNote } from '../labs/known-labs.ts';
-import { labsHome, type KnownLab } from '../../run/lab-folder.ts';
+import { labsHome, type KnownLab } from '../../run/cluster/lab-folder.ts';
 import type { Health } from '../../stack.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { healthLines, printResult, table, printNote } from '../output.ts';

@@ -4,7 +4,7 @@ import { cacheFolder } from '../../machines/host/folders.ts';
 import { durationsOf } from '../../campaigns/nightly/plan-night.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { runUnattended } from '../../run/run-once.ts';
-import type { LabSpec } from '../../run/spec.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
 import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { axesOf, cellsOf, type Cell } from '../../stack/settings-grid.ts';
 import { earlierRuns } from '../../results/store/earlier-runs.ts';

@@ -1,4 +1,4 @@
-import { up } from '../../run/run.ts';
+import { up } from '../../run/cluster/life-cycle.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { oneStack, withStackArgument } from '../options.ts';

@@ -9,7 +9,7 @@ import { idTime } from '../../util/ids/id-time.ts';
 import { reasonOf } from '../../util/input/strict-schema.ts';
 import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
 import { mergeByCause } from '../../campaigns/hunt/findings.ts';
-import type { LabSpec } from '../../run/spec.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 
 export async function newHuntFolder(results: string, { name, shard }: Hunt): Promise<string> {

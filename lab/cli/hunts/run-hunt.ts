@@ -15,7 +15,7 @@ import {
   type Try,
 } from '../../results/hunts/hunt.ts';
 import { cannotComeUp } from '../../run/run-once.ts';
-import type { LabSpec } from '../../run/spec.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { loadScenario } from '../load/own-scenario.ts';

@@ -1,7 +1,7 @@
 import { serversOf } from '../../machines/topology.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { cameUp } from '../../run/run-once.ts';
-import type { LabSpec } from '../../run/spec.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
 import { columns } from '../help.ts';
 import { isRunning } from './known-labs.ts';
 

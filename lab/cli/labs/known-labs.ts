@@ -8,7 +8,7 @@ import {
   readUnfinishedJson,
   labsHome,
   type KnownLab,
-} from '../../run/lab-folder.ts';
+} from '../../run/cluster/lab-folder.ts';
 import type { ProviderName } from '../../provider.ts';
 import { runsOnQemu } from '../../providers/qemu/process.ts';
 import { stateFolder } from '../../machines/host/folders.ts';

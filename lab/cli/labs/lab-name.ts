@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { labsHome, type LabDescription } from '../../run/lab-folder.ts';
+import { labsHome, type LabDescription } from '../../run/cluster/lab-folder.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { readConfig } from './config.ts';

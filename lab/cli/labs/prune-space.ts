@@ -6,7 +6,7 @@ import { openFiles, spaceOf } from '../../util/files/disk-usage.ts';
 import type { CliContext } from '../program.ts';
 import { knownHomes, isRunning, providerOfLab } from './known-labs.ts';
 import { qemuProvider } from '../../providers/qemu.ts';
-import { failedLogsDirectory, labDirectory, withLock } from '../../run/lab-folder.ts';
+import { failedLogsDirectory, labDirectory, withLock } from '../../run/cluster/lab-folder.ts';
 import { lockPurpose } from '../../util/files/file-lock.ts';
 import { backingFiles } from '../../providers/qemu/disk-chain.ts';
 import { stateOfBuild } from '../../util/files/cached-build.ts';

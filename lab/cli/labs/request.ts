@@ -11,10 +11,15 @@ import {
   unfinishedLabs,
   unfinishedNote,
 } from './known-labs.ts';
-import { descriptionFile, labsHome, type KnownLab, type LabDescription } from '../../run/lab-folder.ts';
+import {
+  descriptionFile,
+  labsHome,
+  type KnownLab,
+  type LabDescription,
+} from '../../run/cluster/lab-folder.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
-import type { LabSpec } from '../../run/spec.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
 import { allSettingsOf, isPerRun } from '../../stack/application-settings.ts';
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';

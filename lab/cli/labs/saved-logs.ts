@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { failedLabs, failedLogsDirectory } from '../../run/lab-folder.ts';
+import { failedLabs, failedLogsDirectory } from '../../run/cluster/lab-folder.ts';
 import { UsageError } from '../../util/errors.ts';
 import { readOrEmpty } from '../../util/files/files.ts';
 

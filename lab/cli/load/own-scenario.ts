@@ -8,7 +8,7 @@ import { scenarioFiles, type Scenario } from '../../scenario.ts';
 import { checkedExport, isPath, ownExports, type OwnExports } from './own-file.ts';
 import { oneOf, strictShape } from '../../util/input/strict-schema.ts';
 import { scenarioNamed, scenarios, stacks } from '../registry.ts';
-import type { LabSpec } from '../../run/spec.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
 import { whyNoLoad } from '../../stack/application-settings.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 

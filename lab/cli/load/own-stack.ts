@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { ClusterFacts } from '../../results/cluster/cluster-facts.ts';
 import { serversOf, Topology } from '../../machines/topology.ts';
 import type { Edition, Plan } from '../../stack/plans/plan.ts';
-import type { OwnStack } from '../../run/lab-folder.ts';
+import type { OwnStack } from '../../run/cluster/lab-folder.ts';
 import type { Setting, Stack } from '../../stack.ts';
 import { rememberStackFile, resolveSettings } from '../../stack/settings.ts';
 import { LabError, messageOf } from '../../util/errors.ts';

@@ -5,7 +5,7 @@ import { recordOfMeasurement } from '../../real-cluster/record/measurement-recor
 import type { Observations } from '../../real-cluster/record/observations.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { openStore } from '../../results/store/open-store.ts';
-import { droppedEventResults, judgeRun } from '../../run/judge-run.ts';
+import { droppedEventResults, judgeRun } from '../../run/record/judge-run.ts';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { printJson, printNote } from '../output.ts';

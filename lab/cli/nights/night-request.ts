@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
-import { labsHome } from '../../run/lab-folder.ts';
+import { labsHome } from '../../run/cluster/lab-folder.ts';
 import { checkedUrl, defaultNight, nightlyFile, readNightConfig } from '../../campaigns/nightly/config.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';

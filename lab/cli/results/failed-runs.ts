@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { withImplied } from '../../results/implied-settings.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
-import type { Repeat } from '../../run/fault-delay.ts';
+import type { Repeat } from '../../run/stage/fault-delay.ts';
 import type { Store } from '../../results/store.ts';
 import type { Scenario } from '../../scenario.ts';
 import { openStore } from '../../results/store/open-store.ts';

@@ -11,7 +11,7 @@ import { latestLink } from '../../results/store/latest-link.ts';
 import { readRecordFile } from '../../results/store/record-files.ts';
 import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
-import { judgeRun } from '../../run/judge-run.ts';
+import { judgeRun } from '../../run/record/judge-run.ts';
 import { scenarios } from '../registry.ts';
 import type { FinishedRun } from '../../run/run-once.ts';
 import { measurementChecks } from '../../checks/parts/measurement-checks.ts';

@@ -1,11 +1,11 @@
 import { cacheFolder } from '../../machines/host/folders.ts';
-import type { LabSpec } from '../../run/spec.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
 import type { Pool, PoolOptions } from '../../campaigns/workers/pool.ts';
 import { freeOnHost, jobsThatFit, reducedJobs, type Jobs } from '../../campaigns/workers/room.ts';
 import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
 import { runOnce, type RunHost } from '../../run/run-once.ts';
-import { down } from '../../run/run.ts';
+import { down } from '../../run/cluster/life-cycle.ts';
 import type { Progress } from '../../util/progress.ts';
 import { prepareHost } from '../labs/ready-host.ts';
 import { writePage } from '../results/print-run.ts';

@@ -18,7 +18,7 @@ export function hasVirtualisation(cpuinfo = readOrEmpty('/proc/cpuinfo')): boole
 }
 
 /**
- * Describes the CPU in the same way as records do (lab/run/host-facts.ts), so that the host classes match.
+ * Describes the CPU in the same way as records do (lab/run/observe/host-facts.ts), so that the host classes match.
  */
 export function cpuFacts(): Record<string, string> {
   return { cores: String(cpus().length), cpu: cpus()[0]?.model ?? 'unknown' };

@@ -1,6 +1,6 @@
 import type { RunningWriter } from '../../probe.ts';
 import { newRecovery, noteOperation, type Recovery } from '../../results/clients/recovery.ts';
-import type { Journal } from '../../run/journal.ts';
+import type { Journal } from '../../run/observe/journal.ts';
 import { runApplications, type Applications } from '../../run/writers/applications.ts';
 import type { RepeatedCommand } from '../../run/writers/caller.ts';
 import { clientProgram, hostHeaderOf } from '../../run/writers/client-program.ts';

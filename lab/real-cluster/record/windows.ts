@@ -6,8 +6,8 @@ import type { Period } from '../../results/events/timeline.ts';
 import { highest } from '../../results/figures.ts';
 import { noLimitTerm, type SeenTakeover } from '../../results/measurement.ts';
 import type { Window } from '../../results/record.ts';
-import { roundedStall } from '../../run/build-record.ts';
-import { maxStallBudget } from '../../run/window-budget.ts';
+import { roundedStall } from '../../run/record/build-record.ts';
+import { maxStallBudget } from '../../run/record/window-budget.ts';
 import { longestMeasurementMs } from '../when-to-end.ts';
 import { takeoverSlackMs } from './takeovers.ts';
 

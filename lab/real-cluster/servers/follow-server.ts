@@ -1,6 +1,6 @@
 import { WallClock } from '../../machines/wall-clock.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import type { Journal } from '../../run/journal.ts';
+import type { Journal } from '../../run/observe/journal.ts';
 import type { MonitorEvent } from '../../stack.ts';
 import { guestProgram } from '../../util/programs/guest-program.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';

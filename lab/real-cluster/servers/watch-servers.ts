@@ -1,9 +1,9 @@
 import type { RunningWriter } from '../../probe.ts';
 import type { Inspections } from '../../results/cluster/inspection.ts';
-import { watchCluster } from '../../run/cluster-watch.ts';
+import { watchCluster } from '../../run/observe/cluster-watch.ts';
 import { inspectHealthy, inspectLab, type InspectedCluster } from '../../run/inspection/inspect-lab.ts';
-import type { Journal } from '../../run/journal.ts';
-import { watchForOutages, type OutageInspector } from '../../run/outage-inspector.ts';
+import type { Journal } from '../../run/observe/journal.ts';
+import { watchForOutages, type OutageInspector } from '../../run/observe/outage-inspector.ts';
 import { optionOf } from '../clients/mounts.ts';
 import type { Client } from '../clients/prepare-client.ts';
 import { followServer, type FollowedServer } from './follow-server.ts';

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { writeUnfinishedJson } from '../../../lab/run/lab-folder.ts';
+import { writeUnfinishedJson } from '../../../lab/run/cluster/lab-folder.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 async function saveLogs(folder: string): Promise<void> {

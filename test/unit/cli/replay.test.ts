@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RunRecord } from '../../../lab/results/record.ts';
-import { observerVersion } from '../../../lab/run/host-facts.ts';
+import { observerVersion } from '../../../lab/run/observe/host-facts.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 import { inFolder, runLab } from './run-lab.ts';
 

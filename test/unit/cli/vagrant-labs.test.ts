@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { labRequest } from '../../../lab/cli/labs/request.ts';
 import type { CliContext, GlobalOptions } from '../../../lab/cli/program.ts';
-import type { LabDescription } from '../../../lab/run/lab-folder.ts';
+import type { LabDescription } from '../../../lab/run/cluster/lab-folder.ts';
 import { rememberLab, knownVagrantLabs } from '../../../lab/providers/vagrant/all-labs.ts';
 import { writeState } from '../../../lab/providers/vagrant/state.ts';
 import { generateKeyPair } from '../../../lab/machines/ssh.ts';

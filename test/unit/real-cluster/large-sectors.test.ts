@@ -5,7 +5,7 @@ import { isWriting } from '../../../lab/real-cluster/clients/prepare-client.ts';
 import { readBack } from '../../../lab/real-cluster/clients/read-back.ts';
 import { visitClient } from '../../../lab/real-cluster/clients/visit.ts';
 import { startWriterOn } from '../../../lab/real-cluster/clients/workloads.ts';
-import { untilAllWrite } from '../../../lab/run/writers.ts';
+import { untilAllWrite } from '../../../lab/run/writers/writer-waits.ts';
 import { formatRecord } from '../../../lab/run/writers/written-records.ts';
 import { hostClock } from '../../../lab/util/time/lab-clock.ts';
 import { inFolder } from '../cli/run-lab.ts';

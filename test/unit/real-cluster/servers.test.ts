@@ -12,7 +12,7 @@ import {
 } from '../../../lab/real-cluster/servers/server-facts.ts';
 import { newServerLog } from '../../../lab/real-cluster/servers/server-log.ts';
 import { serverMachine } from '../../../lab/real-cluster/servers/server-machine.ts';
-import { startJournal } from '../../../lab/run/journal.ts';
+import { startJournal } from '../../../lab/run/observe/journal.ts';
 import { inFolder } from '../cli/run-lab.ts';
 import { fakeNetwork, isRunning, noSignal, until } from './rig.ts';
 

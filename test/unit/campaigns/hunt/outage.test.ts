@@ -7,7 +7,7 @@ import { wasUnavoidable } from '../../../../lab/campaigns/hunt/unavoidable.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { historyOf } from '../../../../lab/results/state/history.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
-import { judgeRun } from '../../../../lab/run/judge-run.ts';
+import { judgeRun } from '../../../../lab/run/record/judge-run.ts';
 import { drbd, event } from '../../../fakes/cluster-events.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { powerCut, repair, stepsEnd, stepsRun } from '../../../fixtures/steps-run.ts';

@@ -6,7 +6,7 @@ import { concludeNight } from '../../../../lab/campaigns/nightly/conclude-night.
 import { stallWithinBudget } from '../../../../lab/checks/stall-within-budget.ts';
 import { Rules } from '../../../../lab/results/nights/judgement.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
-import { judgeRun } from '../../../../lab/run/judge-run.ts';
+import { judgeRun } from '../../../../lab/run/record/judge-run.ts';
 import { recordWithStallOutside } from '../../../fixtures/bad-records.ts';
 import { keepWhole, nightOf } from '../../../fixtures/night-folders.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';

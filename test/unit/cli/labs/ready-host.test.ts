@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { debian13 } from '../../../../lab/machines/platforms/debian-13.ts';
-import { labDirectory, labsHome, writeLabJson } from '../../../../lab/run/lab-folder.ts';
+import { labDirectory, labsHome, writeLabJson } from '../../../../lab/run/cluster/lab-folder.ts';
 import { buildSettingsOf } from '../../../../lab/stack/application-settings.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';

@@ -8,7 +8,7 @@ import { hasRecovered, newRecovery, noteOperation } from '../../../../lab/result
 import type { Sample } from '../../../../lab/results/clients/stall.ts';
 import { gapsOfRun } from '../../../../lab/results/clients/stalls-outside-windows.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
-import { clientResult } from '../../../../lab/run/build-record.ts';
+import { clientResult } from '../../../../lab/run/record/build-record.ts';
 import { exampleMeasurement } from '../../../fixtures/measurement.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { columns } from '../../../fixtures/samples.ts';

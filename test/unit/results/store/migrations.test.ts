@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { scenarios } from '../../../../lab/cli/registry.ts';
 import { recordSchema } from '../../../../lab/results/record.ts';
-import { judgeRun } from '../../../../lab/run/judge-run.ts';
+import { judgeRun } from '../../../../lab/run/record/judge-run.ts';
 import { openStore } from '../../../../lab/results/store/open-store.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';

@@ -1,0 +1,184 @@
+import { serversOf } from '../../machines/topology.ts';
+import type { Lab } from '../../provider.ts';
+import {
+  parseLog,
+  reasonOf,
+  reasonsIn,
+  reportsTrouble,
+  syslogLine,
+  type LogLine,
+} from '../../results/events/log-lines.ts';
+import { loopInWords, resetsInLoop } from '../../results/state/loops.ts';
+import { withResolvers } from '../../util/concurrent.ts';
+import { StartError, TimeoutError, type LabError } from '../../util/errors.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
+import { pause } from '../../util/time/wait.ts';
+import { loopFinder, type LogReading } from './start-loop.ts';
+
+const statusFile = 'last-status.txt';
+const maxLines = 4;
+
+/** Observes the servers of a cluster that has trouble starting. */
+export interface StartWatch {
+  /**
+   * Starts streaming the servers' logs, because a reset loses the last lines. Not called while the start goes
+   * well.
+   */
+  follow: () => void;
+  /** Rejects when the servers keep being reset, or when the cluster repeats itself in another way. */
+  readonly rejectsOnLoop: Promise<never>;
+  readonly servers: ReadonlyMap<string, { resets: number; log: string }>;
+  /** The start time of the last successful command. Earlier log lines are not related to the failure. */
+  lastCommandAtMs: number;
+  /** Returns `lastCommandAtMs` on the clock of the nodes. */
+  commandOnNodesMs: () => Promise<number>;
+  stop: () => void;
+}
+
+export function watchStart(lab: Lab, logReading: () => LogReading): StartWatch {
+  const beganMs = labClock.nowMs();
+  const stopper = new AbortController();
+  const { signal } = stopper;
+  const servers = new Map(serversOf(lab.topology).map(({ name }) => [name, { resets: 0, log: '' }]));
+  const { promise: rejectsOnLoop, reject: giveUp } = withResolvers<never>();
+  // A loop may be found while nothing waits for it, between two steps of the start.
+  rejectsOnLoop.catch(() => undefined);
+  let resets = 0;
+  const follow = async ([name, server]: [string, { resets: number; log: string }]): Promise<void> => {
+    const machine = lab.machine(name);
+    const onOutput = (_: string, chunk: Buffer): unknown => (server.log += chunk.toString());
+    for (let seenMs = beganMs; !signal.aborted;)
+      try {
+        const { stdout } = await machine.exec('cat /proc/uptime', { signal, timeoutMs: 5000 });
+        const hasBooted = labClock.nowMs() - 1000 * parseFloat(stdout) > seenMs;
+        seenMs = labClock.nowMs();
+        server.resets += Number(hasBooted);
+        if (hasBooted && ++resets >= resetsInLoop) giveUp(new StartError('the servers keep being reset'));
+        await machine.exec('echo; tail -n +1 -F /var/log/syslog', { signal, onOutput, timeoutMs: 600_000 });
+      } catch {
+        // The server is booting.
+      } finally {
+        await pause(1000, signal);
+      }
+  };
+  const lookForLoop = async (): Promise<void> => {
+    const findLoop = loopFinder(logReading());
+    for (;;) {
+      await pause(1000, signal);
+      const loop = findLoop(new Map([...servers].map(([name, { log }]) => [name, log])));
+      if (loop === undefined) continue;
+      giveUp(new StartError(`the cluster repeats itself: ${loopInWords(loop)}`, '', loop.round.subject));
+      return;
+    }
+  };
+  let following: Promise<unknown> | undefined;
+  return {
+    follow: () => void (following ??= Promise.allSettled([...[...servers].map(follow), lookForLoop()])),
+    rejectsOnLoop,
+    servers,
+    lastCommandAtMs: -Infinity,
+    async commandOnNodesMs() {
+      const date = await lab.machines
+        .find(({ name }) => !servers.has(name))
+        ?.exec('date +%s%3N')
+        .catch(() => undefined);
+      return (Number(date?.stdout) || 0) - (labClock.nowMs() - this.lastCommandAtMs);
+    },
+    stop: stopper.abort.bind(stopper),
+  };
+}
+
+/**
+ * Returns the error with a few lines from the logs in `files`. Command output too long to show is added to
+ * `files`.
+ */
+export async function withLogQuotes(
+  error: LabError,
+  files: Map<string, string>,
+  watch: StartWatch,
+): Promise<LabError> {
+  if (!(error instanceof StartError || error instanceof TimeoutError)) return error;
+  const { output = '', resource } = error instanceof StartError ? error : {};
+  const printed = withoutSecrets(output).split('\n').filter(Boolean);
+  if (printed.length > maxLines) files.set(statusFile, `${printed.join('\n')}\n`);
+  for (const [node, { log }] of watch.servers)
+    if (log !== '') files.set(`nodes/${node}/syslog-across-boots`, log);
+  const logged = [...watch.servers.keys()].flatMap((node) => {
+    const own = [...files].flatMap(([path, log]) => (path.includes(`/${node}/`) ? log.split('\n') : []));
+    return parseLog(node, [...new Set(own)].join('\n'));
+  });
+  const sinceMs = await watch.commandOnNodesMs();
+  const allQuotes = quotesOf(
+    logged.filter(({ atMs }) => atMs >= sinceMs).sort((a, b) => a.atMs - b.atMs),
+    resource,
+  );
+  // The message about a loop already has its reason.
+  const quotes = allQuotes.filter((quote) => !error.message.includes(quote.replace(/^\S+ logged: /, '')));
+  // Leave out syslog lines, because the relevant ones are in `quotes`.
+  const own = printed.filter((text) => syslogLine(text) === undefined);
+  const complaints = quotes.length > 0 ? [] : own.filter((text) => reportsTrouble({ text }));
+  const shown = printed.length > maxLines ? complaints.slice(0, maxLines) : own;
+  const lines = [
+    ...shown,
+    ...[...watch.servers].flatMap(([node, { resets }]) =>
+      resets === 0 ? [] : `${node} was reset ${resets === 1 ? 'once' : `${resets} times`}.`,
+    ),
+    ...(allQuotes.length === 0 ? ['lab found no errors in the server logs from that time.'] : quotes),
+    ...(files.has(statusFile) ? [`The full output is in ${statusFile}, beside the logs.`] : []),
+  ];
+  return new StartError([error.message, ...lines].join('\n  '));
+}
+
+/** Harmless messages that every cluster logs at its first start. */
+const harmless =
+  /^pacemaker-based|^logd|^nfsdcld|^lockd|wfc-timeout|Consider setting|stonith-enabled|STONITH resources|need STONITH|crm_verify -L|mountd is not running|rmtab backup|No Previous generation|waiting for quorum device|\[KNET/;
+
+function quotesOf(lines: readonly LogLine[], resource: string | undefined): string[] {
+  const hasQuorum = lines.some(({ text }) => text.includes('Quorum acquired'));
+  // If the failed resource is known, ignore everything that was logged before its first start or probe.
+  const firstAttemptIndex = (pattern: RegExp): number =>
+    lines.findIndex(({ text }) => pattern.exec(text)?.[1] === resource);
+  const started = firstAttemptIndex(/(?:execution of start operation for |Running \S*\/)(\S+) /);
+  const from = started >= 0 ? started : firstAttemptIndex(/execution of probe operation for (\S+) /);
+  const relevant = lines.filter((line, n) => {
+    if (n < from || !reportsTrouble(line) || harmless.test(line.text)) return false;
+    if (/No quorum|Waiting for all cluster members/.test(line.text)) return !hasQuorum;
+    // An agent also complains when a probe finds its resource stopped, which is normal, so skip those lines.
+    const id = /^\S+\((\S+)\): /.exec(line.text)?.[1] ?? /(\S+)_monitor_0@/.exec(line.text)?.[1];
+    const result =
+      id &&
+      lines.find(
+        ({ node, text }, i) =>
+          i >= n - 1 && node === line.node && text.includes('Result of') && text.includes(` for ${id} on `),
+      );
+    return !/Result of probe .*: (?:not running|ok)/i.test(result ? result.text : line.text);
+  });
+  // A cluster manager repeats an agent's error in several forms, so prefer the original message.
+  const last = resource === undefined ? lastLinesOfUnit(relevant, lines) : [];
+  const reasons = last.length > 0 ? last.map(reasonOf) : reasonsIn(relevant, Infinity, resource);
+  const hasAgentMessage = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
+  return reasons
+    .filter(({ program }) => !hasAgentMessage || !/^(?:pacemaker|corosync)/.test(program))
+    .filter(({ text }, n, all) => !all.slice(0, n).some((earlier) => text.includes(earlier.text)))
+    .slice(0, maxLines)
+    .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);
+}
+
+/**
+ * If a unit has failed, returns what its program logged in the second before: its errors, or else its last
+ * two lines.
+ */
+function lastLinesOfUnit(errors: readonly LogLine[], all: readonly LogLine[]): LogLine[] {
+  return errors.flatMap((failure) => {
+    const [, unit] = /^systemd: (\S+)\.service: Failed with result/.exec(failure.text) ?? [];
+    if (unit === undefined) return [];
+    const isNear = ({ node, atMs, text }: LogLine): boolean =>
+      node === failure.node &&
+      Math.abs(failure.atMs - atMs) < 1000 &&
+      text.startsWith(`${unit}: `) &&
+      !/\bwarning:/.test(text);
+    const last = errors.some(isNear) ? errors.filter(isNear) : all.filter(isNear).slice(-2);
+    return last.length === 0 ? [] : [...last, failure];
+  });
+}

@@ -1,0 +1,103 @@
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Fault } from '../../fault.ts';
+import {
+  failedLogsDirectory,
+  labDirectory,
+  markDirty,
+  readLabJson,
+  readUnfinishedJson,
+  withLock,
+} from './lab-folder.ts';
+import type { Progress } from '../../util/progress.ts';
+import type { Lab, Provider } from '../../provider.ts';
+import { injectManually, ensureSupported, type ManualFaultOptions } from './manual-fault.ts';
+import type { LabSpec, UpOutcome } from './spec.ts';
+import { letSettle } from './settle.ts';
+import { bringUp, labRequestOf } from './up.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { InfrastructureError, UsageError } from '../../util/errors.ts';
+
+const directoryOf = ({ home, name }: LabSpec): string => labDirectory(home, name);
+
+/**
+ * Returns a healthy lab. `fresh` provisions it again even if it exists. If the cluster does not start, its
+ * machines keep running, so that the user can look at them.
+ */
+export async function up(
+  spec: LabSpec,
+  progress: Progress,
+  signal: AbortSignal,
+  { fresh = false }: { fresh?: boolean } = {},
+): Promise<UpOutcome> {
+  return await withLock(directoryOf(spec), 'bringing it up', () =>
+    bringUp(spec, progress, signal, { fresh, keepsFailedStart: true }),
+  );
+}
+
+/**
+ * Attaches to a running lab, even if it is unfinished or not healthy, or if some of its machines are off.
+ * @throws UsageError if there is no such lab, InfrastructureError if it is not running
+ */
+export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab & Disposable> {
+  const nameOption = spec.name === spec.stack.name ? '' : ` --name ${spec.name}`;
+  const hint = `start it with: lab up ${shellQuote(spec.ownStack?.file ?? spec.stack.name)}${nameOption}`;
+  const stored = (await readLabJson(directoryOf(spec))) ?? (await readUnfinishedJson(directoryOf(spec)));
+  if (stored === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
+  const lab = await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });
+  if (lab === undefined) throw new InfrastructureError(`lab '${spec.name}' is not running`, hint);
+  return Object.assign(lab, { [Symbol.dispose]: lab.close.bind(lab) });
+}
+
+/** Injects a fault by hand into a running lab. The next command that needs a healthy lab restores it. */
+export async function inject(
+  spec: LabSpec,
+  fault: Fault,
+  node: string,
+  options: ManualFaultOptions,
+): Promise<string[]> {
+  ensureSupported(spec.provider, fault);
+  const lockPurpose = `injecting ${fault.name}`;
+  return await onRunningLab(spec, { lockPurpose }, options.signal, async (lab) => {
+    await markDirty(directoryOf(spec), fault.name);
+    const proof = await injectManually(lab, fault, node, options);
+    await letSettle(lab, spec, options);
+    return proof;
+  });
+}
+
+/**
+ * Runs `work` while holding the lab's lock.
+ * @throws UsageError if there is no such lab, InfrastructureError if it is not running
+ */
+export async function onRunningLab<T>(
+  spec: LabSpec,
+  { lockPurpose }: { lockPurpose: string },
+  signal: AbortSignal,
+  work: (lab: Lab) => Promise<T>,
+): Promise<T> {
+  return await withLock(directoryOf(spec), lockPurpose, async () => {
+    using lab = await attach(spec, signal);
+    return await work(lab);
+  });
+}
+
+/**
+ * Stops a lab. `purge` also deletes its folder and snapshot. Safe to call twice.
+ * @throws HostError if another command uses it
+ */
+export async function down(
+  { provider, home, name }: { provider: Provider; home: string; name: string },
+  options: { purge: boolean },
+): Promise<void> {
+  const directory = labDirectory(home, name);
+  if (!existsSync(directory)) await provider.destroy(name, options);
+  else
+    await withLock(directory, 'taking it down', async () => {
+      // Always purge a lab without lab.json: it never became healthy, so it has no snapshot worth keeping.
+      const purge = options.purge || !existsSync(join(directory, 'lab.json'));
+      await provider.destroy(name, { purge });
+    });
+  if (options.purge) await rm(failedLogsDirectory(home, name), { recursive: true, force: true });
+}

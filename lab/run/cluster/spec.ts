@@ -1,0 +1,28 @@
+import type { Edition } from '../../stack/plans/plan.ts';
+import type { Lab, Provider } from '../../provider.ts';
+import type { OwnStack } from './lab-folder.ts';
+import type { Health, Settings, Stack } from '../../stack.ts';
+
+/** The lab that a command acts on: its name, stack, settings and provider. */
+export interface LabSpec {
+  /** The folder that holds the state folders of labs: `.lab`. */
+  home: string;
+  name: string;
+  stack: Stack;
+  /** Set only for a user's own stack. */
+  ownStack?: OwnStack;
+  edition: Edition;
+  settings: Settings;
+  provider: Provider;
+  /** The longest stall that passes. If unset, the stack calculates a limit from its settings. */
+  maxStallSeconds?: number | undefined;
+  /** True if the command takes the lab down after its run. */
+  isTemporary?: boolean | undefined;
+}
+
+export interface UpOutcome {
+  lab: Lab;
+  how: 'attached' | 'restored' | 'provisioned';
+  seconds: number;
+  health: Health;
+}

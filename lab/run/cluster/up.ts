@@ -1,0 +1,332 @@
+import { rm } from 'node:fs/promises';
+import { buildSettingsOf, platformOf } from '../../stack/application-settings.ts';
+import { ensureProviderSupports } from '../../stack/provider-support.ts';
+import { fenceAgentPath } from '../../machines/fabric/fencing.ts';
+import type { Plan } from '../../stack/plans/plan.ts';
+import { hostClock, labClock } from '../../util/time/lab-clock.ts';
+import { HostError, LabError, InfrastructureError, messageOf } from '../../util/errors.ts';
+import {
+  failedLogsDirectory,
+  isDirty,
+  labDirectory,
+  markClean,
+  readLabJson,
+  removeLabJson,
+  writeLabJson,
+  writeUnfinishedJson,
+  type LabDescription,
+} from './lab-folder.ts';
+import type { Progress } from '../../util/progress.ts';
+import type { Lab, LabRequest } from '../../provider.ts';
+import { problemsOf } from '../../results/cluster/health.ts';
+import type { Health } from '../../stack.ts';
+import { unlessBroken } from '../../util/concurrent.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
+import { waitFor } from '../../util/time/wait.ts';
+import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
+import { collectLogs } from '../stage/final-state.ts';
+import { inspectedClusterOf } from './cluster-facts.ts';
+import {
+  readHealthyInspection,
+  removeHealthyInspection,
+  saveHealthyInspection,
+} from '../inspection/inspect-lab.ts';
+import { tryRestore } from './restore.ts';
+import { applyPlan, secretsOf, usualWaitMs } from './apply-plan.ts';
+import { writeFiles } from '../../util/files/files.ts';
+import type { LabSpec, UpOutcome } from './spec.ts';
+import { sameSettings } from '../../results/nights/night.ts';
+
+const healthySnapshot = 'healthy';
+const syncLimitMs = 120_000;
+const healthTimeoutMs = 120_000;
+
+interface UpOptions {
+  /** Provisions the lab again, even if it exists. */
+  fresh?: boolean;
+  /** Restores the lab from its snapshot, even if it is running and healthy. */
+  pristine?: boolean;
+  /** Leaves the machines running if the cluster cannot be provisioned. */
+  keepsFailedStart?: boolean;
+  /** Called with the console output and log files of a lab that did not become healthy. */
+  onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void> | void;
+}
+
+interface Startup {
+  spec: LabSpec;
+  progress: Progress;
+  signal: AbortSignal;
+  keepsFailedStart: boolean;
+  onFailedLogs: UpOptions['onFailedLogs'];
+}
+
+export function labRequestOf(spec: LabSpec): LabRequest {
+  return {
+    name: spec.name,
+    topology: spec.stack.topology(spec.edition, spec.settings),
+    platform: platformOf(spec.stack, spec.edition, spec.settings),
+    isTemporary: spec.isTemporary,
+  };
+}
+
+/**
+ * Returns a healthy lab, in the quickest way: attaches to the running lab if nothing has changed it,
+ * otherwise restores its snapshot, otherwise provisions it. The caller holds the lab's lock.
+ */
+export async function bringUp(
+  spec: LabSpec,
+  progress: Progress,
+  signal: AbortSignal,
+  { fresh = false, pristine = false, keepsFailedStart = false, onFailedLogs }: UpOptions = {},
+): Promise<UpOutcome> {
+  const { provider, stack, settings } = spec;
+  ensureProviderSupports(provider, stack, settings);
+  const startup = { spec, progress, signal, keepsFailedStart, onFailedLogs };
+  const startedMs = hostClock.nowMs();
+  const directory = labDirectory(spec.home, spec.name);
+  const outcome = (lab: Lab, how: UpOutcome['how'], health: Health): UpOutcome => ({
+    lab,
+    how,
+    health,
+    seconds: (hostClock.nowMs() - startedMs) / 1000,
+  });
+  const stored = fresh ? undefined : await readLabJson(directory);
+  if (stored !== undefined && sameLab(stored, spec)) {
+    const mayAttach = !pristine && !isDirty(directory);
+    const running = mayAttach ? await provider.attach(labRequestOf(spec), signal) : undefined;
+    if (running !== undefined) {
+      try {
+        const health = await stack.health(running, settings, { thorough: false, isStarting: true, signal });
+        if (health.every((condition) => condition.ok)) return outcome(running, 'attached', health);
+        progress.note(`the running lab is not healthy: ${problemsOf(health).join('; ')}`);
+      } catch (error) {
+        running.close();
+        throw error;
+      }
+      running.close();
+      signal.throwIfAborted();
+    }
+    if (stored.snapshot !== null) {
+      const restored = await restore(startup, stored.snapshot);
+      if (restored !== undefined) return outcome(restored.lab, 'restored', restored.health);
+      progress.note('provisioning it again');
+    }
+  }
+  const { lab, health } = await provision(startup, directory);
+  if (!pristine || lab.accelerator !== 'virtual') return outcome(lab, 'provisioned', health);
+  // In virtual time, the first run must start from the snapshot, as later runs do, so that they all give the
+  // same result.
+  lab.close();
+  const restored = await restore(startup, healthySnapshot);
+  if (restored === undefined) throw new InfrastructureError('the new lab cannot be restored');
+  return outcome(restored.lab, 'provisioned', restored.health);
+}
+
+/** Restores a lab and waits until it is healthy. Returns undefined if its snapshot is of no use. */
+async function restore(
+  startup: Startup,
+  snapshot: string,
+): Promise<{ lab: Lab; health: Health } | undefined> {
+  const { spec, progress, signal } = startup;
+  const directory = labDirectory(spec.home, spec.name);
+  // A cluster that an earlier version of lab has frozen was never inspected.
+  const isInspected = readHealthyInspection(directory) !== undefined;
+  const lab = await tryRestore(spec.provider, labRequestOf(spec), snapshot, progress, signal);
+  if (lab === undefined) return undefined;
+  await markClean(directory);
+  try {
+    const health = await untilHealthy(startup, lab, { thorough: false });
+    if (!isInspected) await inspectHealthy(startup, lab);
+    // In virtual time, a run must start from the snapshot itself, and not from after the inspection.
+    const mustRestoreAgain = !isInspected && lab.accelerator === 'virtual';
+    if (!mustRestoreAgain) return { lab, health };
+  } catch (error) {
+    const failure = await withLogs(startup, lab, error);
+    lab.close();
+    throw failure;
+  }
+  lab.close();
+  return await restore(startup, snapshot);
+}
+
+async function inspectHealthy({ spec, progress, signal }: Startup, lab: Lab): Promise<void> {
+  await progress.step('inspect the healthy cluster', () =>
+    saveHealthyInspection(labDirectory(spec.home, spec.name), inspectedClusterOf(spec, lab), signal),
+  );
+}
+
+async function provision(startup: Startup, directory: string): Promise<{ lab: Lab; health: Health }> {
+  const { spec, progress, signal } = startup;
+  ensureHasImage(spec);
+  await spec.provider.destroy(spec.name, { purge: false });
+  // Until lab.json is removed, a failure leaves the old lab stopped, with its snapshot.
+  if ((await readLabJson(directory)) !== undefined)
+    await spec.provider.prepareReplacement?.(labRequestOf(spec), progress, signal);
+  await removeLabJson(directory);
+  await removeHealthyInspection(directory);
+  await writeUnfinishedJson(directory, descriptionOf(spec, null));
+  let opened: Lab | undefined;
+  let watch: StartWatch | undefined;
+  try {
+    const planOf = (): Plan =>
+      spec.stack.plan(spec.edition, spec.settings, secretsOf(spec.stack.secretNames));
+    const fences = planOf().sections.some(({ steps }) =>
+      steps.some((step) => step.kind === 'file' && step.path === fenceAgentPath),
+    );
+    const lab = (opened = await spec.provider.up({ ...labRequestOf(spec), fences }, progress, signal));
+    // Rebuild the plan: virtual time uses fixed passwords, and we only know after `up` whether the lab runs
+    // in virtual time.
+    const plan = planOf();
+    const startWatch = (watch = watchStartOf(spec, lab));
+    await progress.step(
+      `provision ${spec.stack.name}`,
+      (inner) =>
+        unlessBroken(Promise.race([lab.broken, startWatch.rejectsOnLoop]), signal, (workSignal) =>
+          applyPlan(lab, plan, inner, workSignal, startWatch),
+        ),
+      'provision', // The id by which time estimates recognise this step.
+    );
+    const health = await untilHealthy(startup, lab, { thorough: true, watch: startWatch });
+    startWatch.stop();
+    // The first fault may come within seconds. A node that loses power would lose what was just installed, so
+    // sync now.
+    await Promise.all(
+      lab.machines.map((machine) => machine.exec('sync', { timeoutMs: syncLimitMs, signal })),
+    );
+    const hasSnapshots = spec.provider.capabilities.has('snapshot');
+    if (hasSnapshots) await lab.snapshot(healthySnapshot, progress, signal);
+    // This comes after the snapshot, so that it has no effect on runs in virtual time.
+    await inspectHealthy(startup, lab);
+    await writeLabJson(directory, descriptionOf(spec, hasSnapshots ? healthySnapshot : null));
+    await rm(failedLogsDirectory(spec.home, spec.name), { recursive: true, force: true });
+    await markClean(directory);
+    return { lab, health };
+  } catch (error) {
+    const failure = opened && (await withLogs(startup, opened, error, watch));
+    watch?.stop();
+    opened?.close();
+    // If the provider failed to start the machines, its next `up` may be able to go on from there.
+    const isKept = opened === undefined ? spec.provider.resumesUp : wantsToInspect(startup, error);
+    if (!isKept) await removeUnfinished(startup);
+    throw failure ?? error;
+  }
+}
+
+function ensureHasImage({ stack, edition, provider }: LabSpec): void {
+  if (provider.name !== 'qemu') return;
+  if (stack.editions.includes(edition) && stack.platform(edition).image !== undefined) return;
+  throw new HostError(
+    `the ${edition} edition of ${stack.name} cannot run with qemu, which has no image of its operating system`,
+    `lab plan ${stack.name} --edition ${edition} prints its installation; lab up ${stack.name} runs the current edition`,
+  );
+}
+
+/** Returns true if the user has asked to keep the machines after this kind of failure. */
+function wantsToInspect({ keepsFailedStart, signal }: Startup, error: unknown): boolean {
+  return keepsFailedStart && error instanceof InfrastructureError && !signal.aborted;
+}
+
+async function removeUnfinished({ spec, progress }: Startup): Promise<void> {
+  try {
+    await spec.provider.destroy(spec.name, { purge: true });
+  } catch (error) {
+    progress.note(`cannot remove the unfinished lab: ${messageOf(error)}`);
+  }
+}
+
+function descriptionOf(spec: LabSpec, snapshot: string | null): LabDescription {
+  return {
+    schema: 1,
+    name: spec.name,
+    stack: spec.stack.name,
+    ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
+    builtFrom: buildHash(spec),
+    edition: spec.edition,
+    provider: spec.provider.name,
+    settings: buildSettingsOf(spec.settings),
+    createdAt: new Date().toISOString(),
+    snapshot,
+  };
+}
+
+function watchStartOf({ stack, settings }: LabSpec, lab: Lab): StartWatch {
+  return watchStart(lab, () => ({
+    monitors: stack.monitors(lab, settings),
+    retryLimits: stack.waits?.(settings).retryLimits,
+  }));
+}
+
+/**
+ * Saves the logs of a lab whose start failed or was interrupted, and returns the error with the relevant log
+ * lines added. The logs are kept until the lab is provisioned or purged.
+ */
+async function withLogs(
+  { spec, progress, signal, onFailedLogs }: Startup,
+  lab: Lab,
+  error: unknown,
+  watch = watchStartOf(spec, lab),
+): Promise<unknown> {
+  if (!(error instanceof LabError)) return error;
+  let failure = error;
+  try {
+    const files = await collectLogs(lab, spec.stack.logFiles, { hurry: signal.aborted });
+    if (!signal.aborted) failure = await withLogQuotes(error, files, watch);
+    await onFailedLogs?.(files);
+    const folder = failedLogsDirectory(spec.home, spec.name);
+    await rm(folder, { recursive: true, force: true });
+    await writeFiles(folder, files);
+    progress.note(`the logs of its nodes are in ${folder}`);
+  } catch (logError) {
+    progress.note(`cannot save its logs: ${messageOf(logError)}`);
+  }
+  return failure;
+}
+
+/**
+ * With `thorough`, also runs the slow checks, such as test writes. A lab only needs them once, before its
+ * snapshot is taken.
+ */
+async function untilHealthy(
+  { spec: { stack, settings }, progress, signal }: Startup,
+  lab: Lab,
+  { thorough, watch }: { thorough: boolean; watch?: StartWatch },
+): Promise<Health> {
+  const beganMs = labClock.nowMs();
+  const wait = (inner: AbortSignal): Promise<Health> =>
+    waitFor(
+      `${stack.name} to be healthy`,
+      async () => {
+        if (labClock.nowMs() - beganMs > usualWaitMs) watch?.follow();
+        const health = await stack.health(lab, settings, { thorough, isStarting: true, signal: inner });
+        return health.every((condition) => condition.ok)
+          ? { done: true, value: health }
+          : { done: false, state: problemsOf(health).join('; ') };
+      },
+      { timeoutMs: healthTimeoutMs, everyMs: 500, signal: inner },
+    );
+  const failures = watch === undefined ? lab.broken : Promise.race([lab.broken, watch.rejectsOnLoop]);
+  return await progress.step('wait until it is healthy', () => unlessBroken(failures, signal, wait));
+}
+
+/**
+ * Returns a hash that changes if an update of `lab`, or an edit of the user's stack, would build a different
+ * cluster.
+ */
+function buildHash(spec: LabSpec): string {
+  const { topology, platform } = labRequestOf(spec);
+  const secrets = Object.fromEntries(spec.stack.secretNames.map((name) => [name, name]));
+  const { sections } = spec.stack.plan(spec.edition, buildSettingsOf(spec.settings), secrets);
+  const steps = sections.flatMap(({ steps }) => steps.map((step) => ({ ...step, title: '', why: '' })));
+  return shortHash(JSON.stringify([steps, topology, platform]), 64);
+}
+
+function sameLab(stored: LabDescription, spec: LabSpec): boolean {
+  return (
+    stored.stack === spec.stack.name &&
+    stored.ownStack?.plan === spec.ownStack?.plan && // `plan` is a hash.
+    stored.edition === spec.edition &&
+    stored.provider === spec.provider.name &&
+    sameSettings(stored.settings, buildSettingsOf(spec.settings)) &&
+    (stored.builtFrom === undefined || stored.builtFrom === buildHash(spec))
+  );
+}

@@ -1,0 +1,56 @@
+import { seededRandom } from '../../util/seeded-random.ts';
+import type { FaultDelay } from '../../results/record.ts';
+import type { Stage } from '../../scenario.ts';
+import { pause } from '../../util/time/wait.ts';
+import type { Journal } from '../observe/journal.ts';
+import type { LabSpec } from '../cluster/spec.ts';
+
+/** Identifies a run among its repeats. */
+export interface Repeat {
+  seed: number;
+  /** This is repeat number `run` (starting at 1) out of `of`. */
+  run: number;
+  of: number;
+}
+
+/**
+ * Draws a delay of up to one heartbeat interval for the first fault. A restored lab always continues from the
+ * same instant, so without a delay every run would inject its fault at the same point between two heartbeats.
+ * The delay of a run does not depend on the number of runs.
+ */
+export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, repeat: Repeat): FaultDelay {
+  const heartbeatIntervalMs = stack.heartbeatIntervalMs(settings);
+  const share = seededRandom(repeat.seed, scenario, String(repeat.run));
+  return { ...repeat, heartbeatIntervalMs, waitMs: Math.floor(share * heartbeatIntervalMs) };
+}
+
+/**
+ * Wraps the scenario's API (`Stage`) so that it waits before the first window or fault, whichever comes
+ * first.
+ */
+export function delayFirstFault(
+  stage: Stage,
+  { waitMs }: FaultDelay,
+  journal: Journal,
+  signal: AbortSignal,
+): Stage {
+  let hasWaited = false;
+  const wait = async (): Promise<void> => {
+    if (hasWaited) return;
+    hasWaited = true;
+    const text = `the first fault is delayed by ${waitMs} ms`;
+    journal.note({ source: 'lab', kind: 'fault-delayed', text });
+    await pause(waitMs, signal);
+  };
+  return {
+    ...stage,
+    inject: async (fault, node) => {
+      await wait();
+      return await stage.inject(fault, node);
+    },
+    window: async (request, during) => {
+      await wait();
+      await stage.window(request, during);
+    },
+  };
+}
