@@ -23,7 +23,8 @@ export const mayImport = {
   'lab/util': '',
   'lab/results': 'lab/util',
   'lab/results/state': 'lab/results lab/util',
-  'lab/explain': 'lab/results lab/results/state lab/util',
+  'lab/software': 'lab/results lab/stack lab/stack.ts lab/util',
+  'lab/explain': 'lab/results lab/results/state lab/software lab/util',
   'lab/machines': 'lab/util',
   'lab/machines/platforms': 'lab/util',
   'lab/stack/plans': 'lab/util',
@@ -45,7 +46,7 @@ export const mayImport = {
 
   // implementations of the contracts
   provisioners:
-    'lab/own-cluster/audit lab/own-cluster ' +
+    'lab/own-cluster/audit lab/own-cluster lab/software ' +
     'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   scenarios:
     'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/results/state lab/util',
@@ -70,20 +71,20 @@ export const mayImport = {
   'lab/run/inspection': 'lab/machines lab/own-cluster lab/provider.ts lab/results lab/util',
   'lab/run':
     'lab/explain lab/run/analysis lab/run/inspection lab/check.ts lab/checks lab/machines/fabric lab/fault.ts lab/machines lab/stack/plans lab/probe.ts lab/provider.ts ' +
-    'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/results/state lab/results/store lab/util lab/run/writers',
+    'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/results/state lab/software lab/store lab/util lab/run/writers',
   // It may import no provider and no fault, so nothing that changes a machine is within its reach.
   'lab/real-cluster':
-    'lab/machines lab/probe.ts lab/results lab/run lab/run/analysis lab/run/inspection lab/run/writers lab/stack lab/stack.ts lab/util provisioners',
+    'lab/machines lab/probe.ts lab/results lab/run lab/run/analysis lab/run/inspection lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
   'lab/campaigns/workers':
     'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/inspection lab/scenario.ts lab/stack lab/stack.ts lab/util',
   'lab/campaigns/hunt':
     'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
-  'lab/results/store': 'lab/results lab/util',
-  'lab/campaigns/nightly/regressions': 'lab/results lab/results/store lab/util',
+  'lab/store': 'lab/results lab/software lab/util',
+  'lab/campaigns/nightly/regressions': 'lab/results lab/store lab/util',
   'lab/campaigns/nightly':
     'lab/machines/host lab/campaigns/nightly/regressions lab/machines lab/stack/plans lab/provider.ts lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts ' +
-    'lab/results/store lab/util lab/campaigns/workers',
-  reports: 'lab/explain lab/own-cluster/audit lab/results lab/results/state lab/util',
+    'lab/store lab/util lab/campaigns/workers',
+  reports: 'lab/explain lab/own-cluster/audit lab/results lab/results/state lab/software lab/util',
 };
 const importers = ['lab/cli', 'test', 'bench'];
 const places = [...Object.keys(mayImport), ...importers].sort((a, b) => b.length - a.length);

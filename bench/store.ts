@@ -7,10 +7,10 @@ import { LabError, exitCode } from '../lab/util/errors.ts';
 import { type RunRecord } from '../lab/results/record.ts';
 import { parseRecord } from '../test/fixtures/kept-records.ts';
 import type { StoreContents } from '../lab/results/store.ts';
-import { openStore } from '../lab/results/store/open-store.ts';
-import { indexFile } from '../lab/results/store/index-file.ts';
-import { writeRecord } from '../lab/results/store/record-files.ts';
-import { writeSummaryFile } from '../lab/results/store/run-folder.ts';
+import { openStore } from '../lab/store/open-store.ts';
+import { indexFile } from '../lab/store/index-file.ts';
+import { writeRecord } from '../lab/store/record-files.ts';
+import { writeSummaryFile } from '../lab/store/run-folder.ts';
 import { summaryOf } from '../lab/results/summarise.ts';
 import type { BenchRow } from './row.ts';
 

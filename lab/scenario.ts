@@ -3,10 +3,10 @@ import type { Check } from './check.ts';
 import type { Fault } from './fault.ts';
 import type { Capability, Lab } from './provider.ts';
 import type { Edition } from './stack/plans/plan.ts';
-import type { EventLabel } from './results/events/event-details.ts';
 import type { EventKind } from './results/events/event-kinds.ts';
 import type { ClusterState } from './results/state/cluster-state.ts';
 import type { Timeouts, Settings, Stack } from './stack.ts';
+import type { EventLabel } from './results/events/event-labels.ts';
 
 /**
  * A sequence of faults and waits that runs while the clients write. Its checks then judge the record of the

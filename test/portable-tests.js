@@ -11,9 +11,11 @@ const portable = [
   'results',
   'run/analysis',
   'scenarios',
+  'software/logs.test.ts',
   'stack',
+  'store/migrations',
 ];
-const except = ['results/store', 'stack/plans'];
+const except = ['stack/plans'];
 
 /**
  * Returns the arguments with which Node runs the unit tests that apply to this host, and the parts that do

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { mean, sum } from 'simple-statistics';
 import { z } from 'zod';
 import { longestLockWait } from '../../lab/results/clients/lock-wait.ts';
-import { migratePhase } from '../../lab/results/migrations/older-details.ts';
+import { migratePhase } from '../../lab/store/migrations/older-details.ts';
 import { ClientResult, RunRecord } from '../../lab/results/record.ts';
 import type { Trial } from '../../lab/results/advice/trials.ts';
 

@@ -1,5 +1,5 @@
 import type { Step } from '../results/cluster/cluster-facts.ts';
-import type { Quote } from '../results/events/log-lines.ts';
+import type { Quote } from '../software/log-lines.ts';
 import type { PhaseName } from '../results/phases.ts';
 import type { TimelineEvent } from '../results/events/timeline.ts';
 

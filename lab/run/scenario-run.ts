@@ -2,7 +2,7 @@ import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Lab } from '../provider.ts';
 import type { RunRecord } from '../results/record.ts';
-import { openStore } from '../results/store/open-store.ts';
+import { openStore } from '../store/open-store.ts';
 import type { Scenario } from '../scenario.ts';
 import { whyUnsupported } from '../stack/provider-support.ts';
 import { InfrastructureError } from '../util/errors.ts';

@@ -1,5 +1,5 @@
 import type { Budget } from '../../lab/stack.ts';
-import type { Delay } from './cluster-model.ts';
+import { sum, type Delay } from '../../lab/software/delay.ts';
 
 /**
  * Converts delays to the terms of a stall budget. The budget, the longest stall that passes, is the sum of
@@ -25,8 +25,4 @@ export function budgetOf(terms: Budget['terms']): Budget {
 /** Rounds to tenths of a second, ignoring floating-point error. */
 function roundToTenths(seconds: number, round: (tenths: number) => number): number {
   return round(Number((seconds * 10).toFixed(6))) / 10;
-}
-
-export function sum(terms: readonly { seconds: number }[]): number {
-  return terms.reduce((total, term) => total + term.seconds, 0);
 }

@@ -1,7 +1,6 @@
 import type { Machine } from '../../lab/machines/machine.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { WriterData } from '../../lab/probe.ts';
-import type { PhaseName } from '../../lab/results/phases.ts';
 import type {
   Budget,
   Health,
@@ -15,6 +14,7 @@ import type {
 } from '../../lab/stack.ts';
 import type { FaultTargets, Daemon } from '../../lab/stack/fault-targets.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
+import type { Delay } from '../../lab/software/delay.ts';
 
 /**
  * Describes a cluster for one set of settings. `stackOf` derives health checks, phases, budgets and fault
@@ -90,18 +90,6 @@ export interface Manager {
   /** The settings that affect a stall through the timers in `delays`. */
   timerSettings: Timing['settings'];
 }
-
-/**
- * Either a timer, or an allowance: a fixed time granted for work such as running scripts. Only the budget
- * uses allowances; the prediction takes the duration of such work from earlier runs.
- */
-export type Delay = Timer | Budget['terms'][number];
-
-export type Timer = Timing['timers'][number] & {
-  phase: PhaseName;
-  /** The terms that this timer adds to the budget (default: one term, the timer's maximum duration). */
-  allowed?: Budget['terms'];
-};
 
 /** A DRBD device. */
 export interface Volume {

@@ -1,7 +1,7 @@
 import type { FaultTargets, OperatorCommand } from '../../lab/stack/fault-targets.ts';
-import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
 import { iscsiPort } from '../parts/iscsi/iscsi-initiator.ts';
 import type { ClusterModel } from './cluster-model.ts';
+import { drbdSilenceMs } from '../../lab/software/drbd/timers.ts';
 
 export function commandOn(node: string, title: string, command: string): OperatorCommand {
   return { node, title, command };

@@ -1,9 +1,10 @@
 import { phases } from '../../lab/results/phases.ts';
 import type { Budget, Timeouts, PhaseMarker, Takeover, Waits } from '../../lab/stack.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
-import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
-import { budgetOf, sum, termsOf } from './budget.ts';
+import { budgetOf, termsOf } from './budget.ts';
 import type { ClusterModel } from './cluster-model.ts';
+import { drbdSilenceMs } from '../../lab/software/drbd/timers.ts';
+import { sum } from '../../lab/software/delay.ts';
 
 /**
  * Returns the phases of a takeover in order: first the cluster manager's, then the service's, then the

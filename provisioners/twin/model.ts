@@ -9,7 +9,6 @@ import { phase } from '../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
 import type { ClusterModel, Manager, ServiceModel, Volume, ReplicaReader } from '../model/cluster-model.ts';
 import { addressPart, mountPart, portPart } from '../model/parts.ts';
-import { drbdDefaultResyncMib } from '../parts/cluster/drbd.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
 import type { Design, TestedService } from './design.ts';
 import { mountPointsOf, type Layout } from './layout.ts';
@@ -21,6 +20,7 @@ import { posix } from 'node:path';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { replicaReader } from '../model/replicas.ts';
 import type { Records } from './services/service.ts';
+import { drbdDefaultResyncMib } from '../../lab/software/drbd/timers.ts';
 
 export function modelOf(design: Design, settings: Settings): ClusterModel {
   const { manager, storage } = design;

@@ -17,6 +17,7 @@ import {
 } from '../parts/guest/setting-values.ts';
 import { autoFailbackSetting, timeSettings } from '../parts/heartbeat/settings.ts';
 import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
+import { defaultTokenMs } from '../../lab/software/corosync/timers.ts';
 
 /** A value in the user's files that is exposed as a setting, so that --set and lab sweep can change it. */
 export interface Tunable {
@@ -156,9 +157,6 @@ function keepalivedTunables({ keepalived }: Configuration): Tunable[] {
     ...checkTunables,
   ];
 }
-
-/** The default token timeout since Corosync 3.1. */
-export const defaultTokenMs = 3000;
 
 function corosyncTunables(configuration: Configuration): Tunable[] {
   const tokenMs = isOlderThan(configuration, 'Corosync', '3.1') ? 1000 : defaultTokenMs;

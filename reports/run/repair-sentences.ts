@@ -5,7 +5,7 @@ import {
 } from '../../lab/results/clients/final-repair.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
 import { gapsOfRun } from '../../lab/results/clients/stalls-outside-windows.ts';
-import { loopUntilRepair } from '../../lab/results/state/loop-at-repair.ts';
+import { loopUntilRepair } from '../../lab/explain/loops/loop-at-repair.ts';
 import { shortSeconds } from '../shared/figures.ts';
 
 /**

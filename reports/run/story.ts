@@ -1,5 +1,5 @@
 import { secondsUntilRepair } from '../../lab/results/clients/final-repair.ts';
-import { withoutNumbers, type Quote } from '../../lab/results/events/log-lines.ts';
+import { withoutNumbers, type Quote } from '../../lab/software/log-lines.ts';
 import { hasLoss, type RunRecord } from '../../lab/results/record.ts';
 import { longWaitMs } from '../../lab/explain/evidence/events.ts';
 import { runOf } from '../../lab/explain/evidence/run.ts';

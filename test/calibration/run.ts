@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { expect } from 'chai';
-import { recordOf } from '../../lab/results/read-record.ts';
+import { recordOf } from '../../lab/store/read-record.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { lab, processesLeft, removeWorkFolder, workFolder } from '../e2e/rig.ts';
 import { borrow, setOptions } from '../frozen-clusters.ts';

@@ -1,8 +1,8 @@
-import { withEffectsOfName } from '../../lab/results/migrations/older-effects.ts';
-import { withDetails } from '../../lab/results/events/event-details.ts';
+import { withEffectsOfName } from '../../lab/store/migrations/older-effects.ts';
+import { withDetails } from '../../lab/software/event-details.ts';
 import type { EventKind } from '../../lab/results/events/event-kinds.ts';
 import type { TimelineEvent } from '../../lab/results/events/timeline.ts';
-import { parseDrbdEvent } from '../../provisioners/parts/cluster/drbd-events.ts';
+import { parseDrbdEvent } from '../../lab/software/drbd/log.ts';
 
 /** The event of a fault gets the effects of the built-in fault that `subject` names. */
 export function event(

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { recordOf } from '../../lab/results/read-record.ts';
+import { recordOf } from '../../lab/store/read-record.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { lab } from '../e2e/rig.ts';
 

@@ -5,7 +5,7 @@ import { appendFile, cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/
 import { join, relative, win32 } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { openStore } from '../../lab/results/store/open-store.ts';
+import { openStore } from '../../lab/store/open-store.ts';
 import { smallRecord } from '../fixtures/runs.ts';
 import { installStandIns, type StandIns } from './stand-ins.ts';
 import { startWine, type Wine } from './wine.ts';

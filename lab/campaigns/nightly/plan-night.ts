@@ -5,7 +5,7 @@ import { hostClassOf, isVirtual as isVirtualHost } from '../../results/host-clas
 import type { BuiltInFailure } from '../../results/nights/known-failure.ts';
 import { isRunOf, sameSettings, type NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
-import { emptyBaseline, readBaseline } from '../../results/store/baseline-file.ts';
+import { emptyBaseline, readBaseline } from '../../store/baseline-file.ts';
 import { durationsIn, type Durations } from '../../util/time/step-durations.ts';
 import { freeOnHost, jobsThatFit, type FreeResources } from '../workers/room.ts';
 import { estimateOf, type MeasuredTimes } from './estimate.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { Rules } from '../../results/nights/judgement.ts';
 import type { Night } from '../../results/nights/night.ts';
-import { saveNight } from '../../results/store/night-files.ts';
-import { openStore } from '../../results/store/open-store.ts';
+import { saveNight } from '../../store/night-files.ts';
+import { openStore } from '../../store/open-store.ts';
 import { holdLock } from '../../util/files/file-lock.ts';
 import type { Progress, StepId } from '../../util/progress.ts';
 import { extraRunsNeeded } from './regressions/judge-night.ts';
@@ -22,7 +22,7 @@ import { cameUp, cannotComeUp, runUnattended, type RunHost } from '../../run/run
 import { down } from '../../run/cluster/life-cycle.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import type { Stack } from '../../stack.ts';
-import { earlierRuns } from '../../results/store/earlier-runs.ts';
+import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Durations } from '../../util/time/step-durations.ts';
 import { messageOf } from '../../util/errors.ts';
 import { durationKeys } from './estimate.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { acceptByHand, resetBaseline, type Acceptance } from '../../campaigns/nightly/regressions/accept.ts';
 import type { Baseline } from '../../results/nights/baseline.ts';
-import { changeBaseline, readBaseline } from '../../results/store/baseline-file.ts';
+import { changeBaseline, readBaseline } from '../../store/baseline-file.ts';
 import { counted } from '../../util/text/counted.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';

@@ -1,8 +1,8 @@
 import { basename, resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Night } from '../../results/nights/night.ts';
-import { readNights } from '../../results/store/night-files.ts';
-import { openStore } from '../../results/store/open-store.ts';
+import { readNights } from '../../store/night-files.ts';
+import { openStore } from '../../store/open-store.ts';
 import { summaryOf } from '../../results/summarise.ts';
 import { compareRuns, type ComparedRun, type RunComparison } from '../../../reports/compare/runs.ts';
 import { compareNights, type ComparedNight, type NightComparison } from '../../../reports/compare/nights.ts';

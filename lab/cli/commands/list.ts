@@ -6,7 +6,7 @@ import { providerCapabilities } from '../../provider.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
 import { repairWindow } from '../../results/clients/final-repair.ts';
-import { openStore } from '../../results/store/open-store.ts';
+import { openStore } from '../../store/open-store.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { namedFaults, type NamedFault } from '../../faults/parts/catalogue.ts';
 import { choiceOf, outOption } from '../options.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { measureCluster } from '../../real-cluster/measure-cluster.ts';
 import type { LocalFolders } from '../../real-cluster/request.ts';
-import { makeReady } from '../../results/store/open-store.ts';
+import { makeReady } from '../../store/open-store.ts';
 import { ensureResultsAreSafe, makePrivateFolder } from '../measure/folders.ts';
 import { measureRequest } from '../measure/measure-request.ts';
 import { withOperator } from '../measure/operator.ts';

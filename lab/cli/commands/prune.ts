@@ -5,7 +5,7 @@ import { counted } from '../../util/text/counted.ts';
 import { sizeInWords, spaceOf } from '../../util/files/disk-usage.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Pruning, Retention } from '../../results/store.ts';
-import { openStore } from '../../results/store/open-store.ts';
+import { openStore } from '../../store/open-store.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { columns } from '../help.ts';
 import { countOf, outOption } from '../options.ts';

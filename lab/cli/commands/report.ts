@@ -8,7 +8,7 @@ import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program
 import { notifyOption, outOption, reportsOption } from '../options.ts';
 import { printNote } from '../output.ts';
 import { exitCodeOf, reportRun, printRuns } from '../results/print-run.ts';
-import { sweepsIn } from '../../results/store/run-folder.ts';
+import { sweepsIn } from '../../store/run-folder.ts';
 import { isNonRunEntry, latestRun, readRuns, runsIn, noRuns, judgedAgain } from '../results/records.ts';
 import { writeSweepReports, printSweep, writeReports } from '../results/run-reports.ts';
 import { regenerateNightReports, mergeAndPrint } from '../nights/print-night.ts';

@@ -4,7 +4,7 @@ import { commandCautions } from '../../real-cluster/command/output-cautions.ts';
 import { recordOfMeasurement } from '../../real-cluster/record/measurement-record.ts';
 import type { Observations } from '../../real-cluster/record/observations.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { openStore } from '../../results/store/open-store.ts';
+import { openStore } from '../../store/open-store.ts';
 import { droppedEventResults, judgeRun } from '../../run/record/judge-run.ts';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';

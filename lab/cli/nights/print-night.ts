@@ -10,7 +10,7 @@ import {
   type NightOutputs,
 } from '../../campaigns/nightly/conclude-night.ts';
 import type { NightReport } from '../../results/nights/night-report.ts';
-import { nightDirectory } from '../../results/store/night-files.ts';
+import { nightDirectory } from '../../store/night-files.ts';
 import { UsageError, exitCode, messageOf } from '../../util/errors.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
@@ -24,10 +24,10 @@ import { renderNightJunit } from '../../../reports/night/junit.ts';
 import { renderNightMarkdown } from '../../../reports/night/markdown.ts';
 import { renderNightText } from '../../../reports/night/text.ts';
 import { nightsInOrder } from '../../campaigns/nightly/regressions/read-nights.ts';
-import { readJudgement } from '../../results/store/judgement-file.ts';
+import { readJudgement } from '../../store/judgement-file.ts';
 import { readNightConfig } from '../../campaigns/nightly/config.ts';
 import { Rules } from '../../results/nights/judgement.ts';
-import { openStore } from '../../results/store/open-store.ts';
+import { openStore } from '../../store/open-store.ts';
 import { counted } from '../../util/text/counted.ts';
 import { missingShards } from '../../campaigns/nightly/regressions/gather-night.ts';
 

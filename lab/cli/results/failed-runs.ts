@@ -5,7 +5,7 @@ import type { RunSummary } from '../../results/run-summary.ts';
 import type { Repeat } from '../../run/stage/fault-delay.ts';
 import type { Store } from '../../results/store.ts';
 import type { Scenario } from '../../scenario.ts';
-import { openStore } from '../../results/store/open-store.ts';
+import { openStore } from '../../store/open-store.ts';
 import { LabError, UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';

@@ -11,7 +11,7 @@ import { renderHtml } from '../../../reports/run/html.ts';
 import { renderRepeats } from '../../../reports/repeats/text.ts';
 import { summariseRepeats } from '../../../reports/repeats/repeats.ts';
 import { renderTerminal } from '../../../reports/run/terminal.ts';
-import { latestLink } from '../../results/store/latest-link.ts';
+import { latestLink } from '../../store/latest-link.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { defaultOut } from '../options.ts';
 import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';

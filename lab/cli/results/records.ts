@@ -4,11 +4,11 @@ import { InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts'
 import { readOrEmpty } from '../../util/files/files.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { withDetails } from '../../results/events/event-details.ts';
-import { isLog, runLogsOf } from '../../results/events/run-logs.ts';
-import { openStore } from '../../results/store/open-store.ts';
-import { latestLink } from '../../results/store/latest-link.ts';
-import { readRecordFile } from '../../results/store/record-files.ts';
+import { withDetails } from '../../software/event-details.ts';
+import { isLog, runLogsOf } from '../../software/run-logs.ts';
+import { openStore } from '../../store/open-store.ts';
+import { latestLink } from '../../store/latest-link.ts';
+import { readRecordFile } from '../../store/record-files.ts';
 import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
 import { judgeRun } from '../../run/record/judge-run.ts';

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { RunRecord } from '../../results/record.ts';
 import { cameUp } from '../../run/run-once.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
-import { earlierRuns } from '../../results/store/earlier-runs.ts';
+import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
 import { whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError } from '../../util/errors.ts';

@@ -1,4 +1,4 @@
-import { isAboutResource, type Quote } from '../../results/events/log-lines.ts';
+import { isAboutResource, type Quote } from '../../software/log-lines.ts';
 import { isPrimary } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { after, between, type Pattern } from './events.ts';

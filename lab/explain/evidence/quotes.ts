@@ -1,4 +1,4 @@
-import { reasonsIn, type Quote } from '../../results/events/log-lines.ts';
+import { reasonsIn, type Quote } from '../../software/log-lines.ts';
 import { between, matches, type Pattern } from './events.ts';
 import type { Run } from './run.ts';
 import { stateAt, type Span } from './states.ts';

@@ -1,5 +1,5 @@
 import type { ServiceFacts } from '../../results/cluster/cluster-facts.ts';
-import { withDetails, withMachineNames } from '../../results/events/event-details.ts';
+import { withDetails, withMachineNames } from '../../software/event-details.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { historyOf, type StateChange } from '../../results/state/history.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';

@@ -1,5 +1,5 @@
 import { highest } from '../../results/figures.ts';
-import { reasonOf } from '../../results/events/log-lines.ts';
+import { reasonOf } from '../../software/log-lines.ts';
 import { overlapsOf, splitsOf, type Overlap } from '../../results/cluster/overlaps.ts';
 import type { RunRecord } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';

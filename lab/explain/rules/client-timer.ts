@@ -1,4 +1,4 @@
-import { clientTimers, retryKinds } from '../../results/clients/client-timers.ts';
+import { retryKinds } from '../../results/clients/client-timers.ts';
 import type { Step } from '../../results/cluster/cluster-facts.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { timeoOf } from '../../results/advice/tuning.ts';
@@ -7,6 +7,7 @@ import { failedWritesIn, isServerError, retriesIn } from '../evidence/attempts.t
 import { before } from '../evidence/events.ts';
 import { clockErrorMs, during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, type Span } from '../evidence/states.ts';
+import { clientTimers } from '../../software/nfs/timers.ts';
 
 /** What ended the wait of a client. `setting` describes it. */
 export interface EndingTimer extends Pick<StepDetails, 'timer' | 'shorten'> {

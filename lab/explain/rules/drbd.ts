@@ -1,5 +1,5 @@
 import { inSeconds } from '../../results/figures.ts';
-import { reasonOf } from '../../results/events/log-lines.ts';
+import { reasonOf } from '../../software/log-lines.ts';
 import { hasPrimary, isPrimary } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';

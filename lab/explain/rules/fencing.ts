@@ -1,5 +1,5 @@
 import { inSeconds } from '../../results/figures.ts';
-import { reasonOf } from '../../results/events/log-lines.ts';
+import { reasonOf } from '../../software/log-lines.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim, Remedy } from '../claim.ts';
 import { after, before, between, lastMs, longWaitMs, nextMs, promotion } from '../evidence/events.ts';

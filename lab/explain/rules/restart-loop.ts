@@ -1,5 +1,5 @@
 import { inSeconds } from '../../results/figures.ts';
-import { isLabAction, loopIn } from '../../results/state/loops.ts';
+import { isLabAction, loopIn } from '../loops/loops.ts';
 import type { Claim } from '../claim.ts';
 import { between, lastMs, nextMs } from '../evidence/events.ts';
 import type { Stall } from '../evidence/stall.ts';

@@ -1,5 +1,5 @@
 import type { OutageInspection, Proof, Suspect } from '../../results/cluster/inspection.ts';
-import { exitReasonOf, reasonOf } from '../../results/events/log-lines.ts';
+import { exitReasonOf, reasonOf } from '../../software/log-lines.ts';
 import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
 import { listed } from '../../util/text/counted.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';

@@ -1,5 +1,5 @@
 import { inSeconds } from '../../results/figures.ts';
-import { reasonOf } from '../../results/events/log-lines.ts';
+import { reasonOf } from '../../software/log-lines.ts';
 import { actionInWords, actionsOf, quotesOfAction, type Action } from '../evidence/actions.ts';
 import { before, longWaitMs, managerActivity, nextMs } from '../evidence/events.ts';
 import { around, quotesOf } from '../evidence/quotes.ts';

@@ -1,4 +1,4 @@
-import type { Quote } from '../../results/events/log-lines.ts';
+import type { Quote } from '../../software/log-lines.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Run } from '../evidence/run.ts';
 

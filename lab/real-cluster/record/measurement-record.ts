@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { WriterData } from '../../probe.ts';
 import type { ClusterFacts, ServiceFacts } from '../../results/cluster/cluster-facts.ts';
-import { parseLog } from '../../results/events/log-lines.ts';
-import { notableLines } from '../../results/events/run-logs.ts';
+import { parseLog } from '../../software/log-lines.ts';
+import { notableLines } from '../../software/run-logs.ts';
 import type { Period, TimelineEvent } from '../../results/events/timeline.ts';
 import { measurementScenario, type Measurement, type SeenTakeover } from '../../results/measurement.ts';
 import { recordSchema, type ClientResult, type RunRecord, type Window } from '../../results/record.ts';

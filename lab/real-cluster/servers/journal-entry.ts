@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { parseKernelLine } from '../../../provisioners/parts/guest/kernel-log.ts';
-import { parseHeartbeatLine } from '../../../provisioners/parts/heartbeat/heartbeat-log.ts';
-import { parseKeepalivedLine } from '../../../provisioners/parts/keepalived/keepalived-log.ts';
-import { parsePacemakerLine } from '../../../provisioners/parts/pacemaker/pacemaker-log.ts';
+import { parseKernelLine } from '../../software/linux/log.ts';
+import { parseHeartbeatLine } from '../../software/heartbeat/log.ts';
+import { parseKeepalivedLine } from '../../software/keepalived/log.ts';
+import { parsePacemakerLine } from '../../software/pacemaker/log.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import type { MonitorEvent } from '../../stack.ts';
 import { validJson } from '../../util/input/strict-schema.ts';

@@ -1,5 +1,5 @@
-import { drbdEvents } from '../../../provisioners/parts/cluster/drbd-events.ts';
-import { graceWatch } from '../../../provisioners/parts/nfs/nfs-grace.ts';
+import { drbdEvents } from '../../software/drbd/log.ts';
+import { graceWatch } from '../../software/nfs/log.ts';
 import type { Monitor, MonitorEvent } from '../../stack.ts';
 import { addressAsReplica, addressWatch } from '../../stack/address-watch.ts';
 import type { ServerFacts } from './server-facts.ts';

@@ -2,23 +2,6 @@ import type { Phase } from '../record.ts';
 import type { TimelineEvent } from '../events/timeline.ts';
 
 /**
- * Descriptions of the timers that can make an NFS client retry. Reports show one next to the `reconnect`
- * phase.
- */
-export const clientTimers = {
-  backOff: 'the back-off of TCP',
-  retransmission: 'the back-off of TCP; portblock would avoid it',
-  despitePortblock: 'the back-off of TCP; portblock did not reset this connection',
-  connecting: 'the back-off of TCP for a new connection',
-  refused: 'a fixed pause of 3 s after a refused connection',
-  resentAfterTimeo: (timeo: string) => `timeo=${timeo}: the request arrived, but got no answer`,
-  reconnectedAfterTimeo: (timeo: string) => `timeo=${timeo} and retrans: the client opened a new connection`,
-} as const;
-
-/** What ends the phase `reconnect` when portblock is used. */
-export const resetByServer = 'the new server, which resets the TCP connections of the clients';
-
-/**
  * Returns true if the phase was ended by one of the client's own timers, rather than by the return of the
  * service.
  */

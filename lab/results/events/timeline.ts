@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import type { EventLabel } from './event-details.ts';
 import type { EventKind } from './event-kinds.ts';
 import { FaultEffects } from './fault-effects.ts';
+import type { EventLabel } from './event-labels.ts';
 
 export type Period = Record<'startMs' | 'endMs', number>;
 
@@ -53,3 +53,9 @@ export type TimelineEvent = z.infer<typeof TimelineEvent>;
 export function eventsDuring(events: readonly TimelineEvent[], { startMs, endMs }: Period): TimelineEvent[] {
   return events.filter(({ atMs }) => atMs >= startMs && atMs <= endMs);
 }
+
+/** The fields that an event may have beside its time, origin, kind, subject and text. */
+export type Details = Omit<
+  TimelineEvent,
+  'atMs' | 'uncertaintyMs' | 'source' | 'node' | 'kind' | 'subject' | 'text'
+>;

@@ -7,8 +7,8 @@ import {
   reportsTrouble,
   syslogLine,
   type LogLine,
-} from '../../results/events/log-lines.ts';
-import { loopInWords, resetsInLoop } from '../../results/state/loops.ts';
+} from '../../software/log-lines.ts';
+import { loopInWords, resetsInLoop } from '../../explain/loops/loops.ts';
 import { withResolvers } from '../../util/concurrent.ts';
 import { StartError, TimeoutError, type LabError } from '../../util/errors.ts';
 import { labClock } from '../../util/time/lab-clock.ts';

@@ -1,7 +1,7 @@
-import { withDetails } from '../../results/events/event-details.ts';
+import { withDetails } from '../../software/event-details.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import { parseLog } from '../../results/events/log-lines.ts';
-import { hasEnded, loopIn, type Loop, type RetryLimits } from '../../results/state/loops.ts';
+import { parseLog } from '../../software/log-lines.ts';
+import { hasEnded, loopIn, type Loop, type RetryLimits } from '../../explain/loops/loops.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Monitor } from '../../stack.ts';
 import { unlessThrows } from '../../util/errors.ts';

@@ -10,7 +10,7 @@ import {
   type ClusterState,
   type ServerState,
 } from '../../results/state/cluster-state.ts';
-import { isLabAction, loopInWords, rebootsServer, type Loop } from '../../results/state/loops.ts';
+import { isLabAction, loopInWords, rebootsServer, type Loop } from '../../explain/loops/loops.ts';
 import { nextState } from '../../results/state/next-state.ts';
 import { pause } from '../../util/time/wait.ts';
 import type { Journal } from './journal.ts';

@@ -1,5 +1,5 @@
 import { labClock } from '../../util/time/lab-clock.ts';
-import { withDetails } from '../../results/events/event-details.ts';
+import { withDetails } from '../../software/event-details.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 
 type Undated = Omit<TimelineEvent, 'atMs' | 'uncertaintyMs'>;

@@ -1,4 +1,4 @@
-import { hasEnded, isClusterAction, loopIn, type Loop, type RetryLimits } from '../../results/state/loops.ts';
+import { hasEnded, isClusterAction, loopIn, type Loop, type RetryLimits } from '../../explain/loops/loops.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 
 /** Recognises a cluster that repeats itself, from its events as they arrive. */

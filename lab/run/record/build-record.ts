@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { withPhases } from '../../explain/phases.ts';
-import { isLog, runLogsOf } from '../../results/events/run-logs.ts';
+import { isLog, runLogsOf } from '../../software/run-logs.ts';
 import { readBacksOf } from '../writers/written-records.ts';
 import type { WriterData } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';

@@ -1,5 +1,5 @@
 import type { ClusterState } from '../../results/state/cluster-state.ts';
-import { loopInWords } from '../../results/state/loops.ts';
+import { loopInWords } from '../../explain/loops/loops.ts';
 import { NotRecoveredError, TimeoutError } from '../../util/errors.ts';
 import { pause, waitFor, type PollResult } from '../../util/time/wait.ts';
 import type { ClusterWatch } from '../observe/cluster-watch.ts';

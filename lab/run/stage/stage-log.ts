@@ -1,9 +1,10 @@
 import { labClock } from '../../util/time/lab-clock.ts';
-import type { Details, EventLabel } from '../../results/events/event-details.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import { InterruptedError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { Journal } from '../observe/journal.ts';
+import type { EventLabel } from '../../results/events/event-labels.ts';
+import type { Details } from '../../results/events/timeline.ts';
 
 /** Records what a scenario does as events, and shows it as progress. */
 export interface StageLog {

@@ -4,7 +4,7 @@ import { hexToken } from '../../../lab/util/ids/lab-token.ts';
 import type { Reachable } from '../../model/cluster-model.ts';
 import { parseEncoded, printEncoded } from '../../model/replicas.ts';
 import { checkThat } from '../guest/conditions.ts';
-import { parseKernelLine } from '../guest/kernel-log.ts';
+import { parseKernelLine } from '../../../lab/software/linux/log.ts';
 import { followLogs } from '../guest/logging.ts';
 import { common } from './machines.ts';
 

@@ -4,7 +4,7 @@ import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { ServiceModel, Volume } from '../../model/cluster-model.ts';
 import { file } from '../guest/steps.ts';
-import { drbdDefaultResyncMib } from './drbd.ts';
+import { drbdDefaultResyncMib } from '../../../lab/software/drbd/timers.ts';
 
 /** The machines of the built-in stacks in the edition `current`. The service starts on the first server. */
 export const first = 'nfs01';

@@ -1,5 +1,5 @@
 import type { MonitorEvent } from '../../../lab/stack.ts';
-import { syslogLine } from '../../../lab/results/events/log-lines.ts';
+import { syslogLine } from '../../../lab/software/log-lines.ts';
 import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
 
 /** Returns OpenSMTPD's smtpd.conf(5) for the host that delivers mail to local mailboxes. */

@@ -1,9 +1,10 @@
 import type { PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import type { Delay, Timer } from '../../model/cluster-model.ts';
 import { avoidFailback, fasterDetection } from '../cluster/advice.ts';
 import { defaultBaud, serialLineTimers } from './heartbeat-media.ts';
+import type { Delay } from '../../../lab/software/delay.ts';
+import { detectionTimer } from '../../../lab/software/heartbeat/timers.ts';
 
 /** What a takeover by heartbeat depends on, in addition to the settings. */
 export interface TakeoverOptions {
@@ -106,28 +107,4 @@ export function takeoverDelays(
     },
     start,
   ];
-}
-
-function detectionTimer(settings: Settings): Timer {
-  const deadtime = numberSetting(settings, 'deadtime');
-  const keepalive = numberSetting(settings, 'keepalive');
-  return {
-    name: 'detection',
-    phase: 'detect',
-    leastSeconds: Math.max(0, deadtime - keepalive),
-    likelySeconds: deadtime - keepalive / 2,
-    // heartbeat can react a little after this timer has expired. Predictions learn that delay from earlier
-    // runs.
-    mostSeconds: deadtime,
-    from: `deadtime=${deadtime} counts from the last heartbeat, which was sent up to keepalive=${keepalive} before the fault`,
-    // The terms that this timer adds to the budget.
-    allowed: [
-      { name: 'detection', seconds: deadtime, from: `deadtime=${deadtime}` },
-      {
-        name: 'granularity of detection',
-        seconds: keepalive,
-        from: `keepalive=${keepalive}: a margin of one interval, because heartbeat can notice the timeout late`,
-      },
-    ],
-  };
 }

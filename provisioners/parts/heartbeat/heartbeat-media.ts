@@ -1,18 +1,16 @@
 import { serversOf, type Topology } from '../../../lab/machines/topology.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import type { Timer } from '../../model/cluster-model.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { allEditions, oneOf } from '../guest/setting-values.ts';
+import type { Timer } from '../../../lab/software/delay.ts';
+import { transitSeconds } from '../../../lab/software/heartbeat/timers.ts';
 
 /** The second serial port; the first one is the console. */
 export const serialPort = '/dev/ttyS1';
 
 /** heartbeat's default speed for a serial line. */
 export const defaultBaud = 19_200;
-
-/** A signed heartbeat has about 200 bytes, and each byte takes ten bits on the serial line. */
-const heartbeatBits = 200 * 10;
 
 export function mediaSetting(description: string): Setting {
   return {
@@ -43,10 +41,6 @@ export function withSerialLine(machines: Topology, settings: Settings = {}): Top
   if (!hasSerialLine(settings)) return machines;
   const [one = '', other = ''] = serversOf(machines).map((server) => server.name);
   return { ...machines, serialLines: [{ between: [one, other] }] };
-}
-
-function transitSeconds(baud: number): number {
-  return heartbeatBits / baud;
 }
 
 /** Checks that the serial line is fast enough for the heartbeats. */

@@ -6,7 +6,7 @@ import { commandOn } from '../../model/fault-targets.ts';
 import { degradedWaitSeconds, peerWaitSeconds } from '../cluster/drbd.ts';
 import { condition } from '../guest/conditions.ts';
 import { firstPhases, takeoverDelays, type TakeoverOptions } from './haresources-takeover.ts';
-import { parseHeartbeatLine } from './heartbeat-log.ts';
+import { parseHeartbeatLine } from '../../../lab/software/heartbeat/log.ts';
 import { hasSerialLine } from './heartbeat-media.ts';
 
 export interface HeartbeatOptions extends TakeoverOptions {

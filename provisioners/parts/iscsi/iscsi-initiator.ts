@@ -1,5 +1,5 @@
 import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
-import { syslogLine } from '../../../lab/results/events/log-lines.ts';
+import { syslogLine } from '../../../lab/software/log-lines.ts';
 import type { Advice } from '../../../lab/results/record.ts';
 import type { Budget, MonitorEvent, Setting, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';

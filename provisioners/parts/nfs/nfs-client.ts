@@ -1,11 +1,9 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
-import type { Budget, Settings, Takeover } from '../../../lab/stack.ts';
+import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { sum } from '../../model/budget.ts';
-import type { Clients } from '../../model/cluster-model.ts';
 import { clients } from '../cluster/machines.ts';
 import { run, wait } from '../guest/steps.ts';
-import { nfsTimeouts } from './nfs-options.ts';
+import type { NfsTimes } from '../../../lab/software/nfs/timers.ts';
 
 export function nfsMountOptions(version: string, options: string): string {
   return [options, `vers=${version}`].filter((word) => word !== '').join(',');
@@ -27,35 +25,6 @@ export function mountSteps(
   ];
 }
 
-/**
- * First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c,
- * XS_TCP_INIT_REEST_TO).
- */
-const refusedSeconds = 3;
-/** TCP's maximum retransmission timeout (TCP_RTO_MAX). */
-const maxRtoSeconds = 120;
-/**
- * TCP's initial retransmission timeout: 0.2 s (TCP_RTO_MIN) plus the round-trip time. No run has shown more
- * than 0.23 s.
- */
-const initialRtoSeconds = { least: 0.2, most: 0.235 };
-/**
- * Time allowed for reconnecting after a planned stop closes the connections. Clients retry every 3 s; runs
- * took up to 6 s.
- */
-const afterCloseSeconds = 10;
-/**
- * Longest time between two attempts of a client during a grace period (fs/nfs/nfs4proc.c,
- * NFS4_POLL_RETRY_MAX).
- */
-export const graceRetrySeconds = 15;
-
-/** How long an NFSv4 server keeps the state of its clients: the lease time and the grace period. */
-export interface NfsTimes {
-  leaseSeconds: number;
-  graceSeconds: number;
-}
-
 export const defaultNfsTimes: NfsTimes = { leaseSeconds: 90, graceSeconds: 90 };
 
 export function nfsTimes(settings: Settings): NfsTimes {
@@ -68,132 +37,4 @@ export function nfsTimes(settings: Settings): NfsTimes {
 /** Returns the lease and grace times, or undefined for NFSv3, which is stateless. */
 export function nfs4TimesOf(settings: Settings): NfsTimes | undefined {
   return settings['nfs.version'] === '3' ? undefined : nfsTimes(settings);
-}
-
-export interface NfsMount {
-  options: string;
-  /** The server's lease and grace times; absent for NFSv3. */
-  nfs4Times?: NfsTimes | undefined;
-  /**
-   * Set if the new active server resets the clients' connections (portblock), so that they reconnect at once.
-   */
-  resetsTcp?: boolean;
-  /**
-   * Set if the new active server has the list of clients (nfsdcld), and so ends its grace period when all
-   * have reconnected.
-   */
-  graceEndsEarly?: boolean;
-}
-
-/**
- * Returns the longest time that NFS clients add to a stall after the service was unavailable for
- * `downtimeSeconds`.
- */
-export function nfsClientTerms(
-  downtimeSeconds: number,
-  mount: NfsMount,
-  cause: Takeover['cause'],
-): Budget['terms'] {
-  // The grace period starts with nfsd and overlaps with reconnecting, so for NFSv4 each budget term covers
-  // all three phases.
-  const phases = mount.nfs4Times === undefined ? ['reconnect'] : ['reconnect', 'grace', 'resume'];
-  const reconnect = [cause === 'planned' ? afterClose : retransmission(downtimeSeconds, mount), refused];
-  return [
-    ...reconnect,
-    ...(mount.nfs4Times === undefined ? [] : graceTerms(mount.nfs4Times, sum(reconnect))),
-  ].map((term) => ({ ...term, phases }));
-}
-
-/**
- * Returns the longest delay that clients are expected to add to a stall, and whether it grows with the
- * outage.
- */
-export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): ReturnType<Clients['timing']> {
-  const grace =
-    mount.nfs4Times === undefined
-      ? ''
-      : `; it includes the grace period of NFSv4, at most nfs.graceTime=${mount.nfs4Times.graceSeconds}`;
-  return {
-    expectedSeconds: (downtimeSeconds) => {
-      const { resetsTcp = false, graceEndsEarly = false, nfs4Times } = mount;
-      const terms = nfsClientTerms(downtimeSeconds, mount, cause);
-      if (nfs4Times !== undefined && !graceEndsEarly) return sum(terms);
-      return resetsTcp ? refusedSeconds : sum(terms.filter(({ name }) => name !== 'grace'));
-    },
-    grows: cause === 'node-lost',
-    from:
-      cause === 'node-lost'
-        ? `in proportion to the outage, as in earlier runs: TCP doubles the time between retries (RFC 6298, 5.5)${grace}`
-        : `as in earlier runs${grace}`,
-  };
-}
-
-const afterClose = {
-  name: 'retries of the clients',
-  seconds: afterCloseSeconds,
-  from: 'allowance: the server closes its connections before it stops, and the clients try again every 3 s',
-};
-
-const refused = {
-  name: 'refused connections',
-  seconds: refusedSeconds,
-  from: 'the client waits this long after a refused connection, because the address is up before the NFS server',
-};
-
-/**
- * Returns the longer of two waits: for the answer to a lost request, and for the next retransmission of TCP.
- */
-function retransmission(downtimeSeconds: number, { options, nfs4Times }: NfsMount): Budget['terms'][number] {
-  const { timeoSeconds, retrans, givesUpSeconds } = nfsTimeouts(options);
-  const renewalSeconds = nfs4Times === undefined ? Infinity : (2 / 3) * nfs4Times.leaseSeconds;
-  const replyTimeoutSeconds = Math.min(timeoSeconds, renewalSeconds);
-  const reconnects = givesUpSeconds < downtimeSeconds;
-  const backoffSeconds = Math.min(
-    reconnects ? downtimeSeconds - givesUpSeconds : downtimeSeconds,
-    maxRtoSeconds,
-    latestRetrySeconds(downtimeSeconds) - downtimeSeconds,
-  );
-  if (replyTimeoutSeconds - downtimeSeconds > backoffSeconds)
-    return {
-      name: 'timeout of the clients',
-      seconds: replyTimeoutSeconds - downtimeSeconds,
-      from:
-        nfs4Times === undefined
-          ? `timeo: if the failed server had already received a request, the client repeats it only after ${timeoSeconds} s`
-          : `the client does not repeat a request that the failed server had received (RFC 8881, 2.9.2); it notices the failure when it renews its lease, after two thirds of nfs.leaseTime=${nfs4Times.leaseSeconds}, or by TCP keep-alive, after timeo (${timeoSeconds} s)`,
-    };
-  return {
-    name: 'back-off of the clients',
-    seconds: backoffSeconds,
-    from:
-      'TCP doubles the time between retries, so the next one can take as long as the outage so far, but at most 120 s (TCP_RTO_MAX)' +
-      (reconnects
-        ? `; the client opens a new connection after timeo × (retrans + 1) = ${timeoSeconds} s × ${retrans + 1}`
-        : ''),
-  };
-}
-
-/**
- * Returns the latest time of a client's next TCP retransmission, counted from the start of the outage. The
- * timeout doubles each time.
- */
-function latestRetrySeconds(downtimeSeconds: number): number {
-  let rtoMultiple = 1;
-  while (rtoMultiple * initialRtoSeconds.least < downtimeSeconds) rtoMultiple = 2 * rtoMultiple + 1;
-  return rtoMultiple * initialRtoSeconds.most;
-}
-
-function graceTerms({ graceSeconds }: NfsTimes, reconnectSeconds: number): Budget['terms'] {
-  return [
-    {
-      name: 'grace',
-      seconds: Math.max(0, graceSeconds - reconnectSeconds),
-      from: `nfs.graceTime=${graceSeconds}, minus the time that the clients take to reconnect; the grace period ends when all of them have reclaimed their state`,
-    },
-    {
-      name: 'another try',
-      seconds: graceRetrySeconds,
-      from: 'a client that was refused during the grace period retries at growing intervals of at most 15 s',
-    },
-  ];
 }

@@ -1,22 +1,7 @@
-import type { Monitor, MonitorEvent, PhaseMarker } from '../../../lab/stack.ts';
-import { guestProgram, perlCommand } from '../../../lab/util/programs/guest-program.ts';
-import { stampOf } from '../../../lab/results/events/log-lines.ts';
+import type { PhaseMarker } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
-import { graceRetrySeconds, type NfsTimes } from './nfs-client.ts';
-
-const everySeconds = 0.1;
-
-/**
- * Watches the grace period of NFSv4 on a server. The kernel logs its start, but logs its end only if the
- * period ends early (fs/nfsd/nfs4state.c). When the period expires, the only sign is that
- * /proc/fs/nfsd/v4_end_grace changes to Y. The program prints a line for each change of state and exits when
- * its standard input closes.
- */
-export function graceWatch(node: string): Monitor {
-  const program = guestProgram(new URL('nfs-grace.pl', import.meta.url), { everySeconds });
-  return { node, command: `exec ${perlCommand(program)}`, parse: parseGraceLine };
-}
+import { graceRetrySeconds, type NfsTimes } from '../../../lab/software/nfs/timers.ts';
 
 /**
  * Returns the phases that an NFSv4 client goes through after a takeover: reconnect, grace and resume. The
@@ -54,23 +39,4 @@ export function gracePhases(
       governedBy: `the client's retry after the grace period, which comes within ${graceRetrySeconds} s`,
     }),
   ];
-}
-
-/**
- * Do not reword the events' texts: they are part of a run's digest, so older runs would no longer replay as
- * identical.
- */
-export function parseGraceLine(line: string): MonitorEvent<EventKind> | undefined {
-  const stamped = stampOf(line);
-  const state = /^grace (over|runs)$/.exec(stamped?.rest ?? '')?.[1];
-  if (stamped === undefined || state === undefined) return undefined;
-  return {
-    source: 'kernel',
-    kind: state === 'over' ? 'grace-ended' : 'grace-begun',
-    text:
-      state === 'over'
-        ? `v4_end_grace of nfsd says Y, looked at every ${1000 * everySeconds} ms`
-        : 'v4_end_grace of nfsd says N',
-    guestMs: stamped.guestMs,
-  };
 }

@@ -1,41 +1,10 @@
-/** The mount options that decide how long an NFS client waits for an unresponsive server (nfs(5)). */
-export interface NfsTimeouts {
-  /** How long the client waits for an answer before it retries. */
-  timeoSeconds: number;
-  /** How often the client retries before it considers the server unreachable. */
-  retrans: number;
-  /**
-   * timeo × (retrans + 1): a soft mount then fails the operation, and TCP gives the connection up
-   * (TCP_USER_TIMEOUT).
-   */
-  givesUpSeconds: number;
-  soft: boolean;
-}
+import { maxTimeo, parseOptions } from '../../../lab/software/nfs/timers.ts';
 
-/** Defaults over TCP (nfs(5)). */
-const tcpDefaults = { timeo: 600, retrans: 2 };
-/** Linux silently caps timeo at this value (NFS_MAX_TCP_TIMEOUT). */
-const maxTimeo = 6000;
 /** Debian 12 sets CONFIG_NFS_DISABLE_UDP_SUPPORT, which exists since Linux 5.6. */
 const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the stall budget assumes TCP';
 /** Options of the separate mount and lock protocols, which NFSv4 does not have. */
 const v3OnlyOptions = ['mountport', 'mountproto', 'mounthost', 'mountvers', 'lock', 'nolock', 'local_lock'];
 const v4OnlyOptions = ['clientaddr', 'migration', 'nomigration'];
-
-/**
- * Reads the timeouts from mount options. If an option is given twice, the last value wins, as in mount(8).
- */
-export function nfsTimeouts(mountOptions: string): NfsTimeouts {
-  const options = parseOptions(mountOptions);
-  const timeoSeconds = Number(options.get('timeo') ?? tcpDefaults.timeo) / 10;
-  const retrans = Number(options.get('retrans') ?? tcpDefaults.retrans);
-  return {
-    timeoSeconds,
-    retrans,
-    givesUpSeconds: timeoSeconds * (retrans + 1),
-    soft: options.has('soft') || options.has('softerr'),
-  };
-}
 
 /**
  * Returns a message for each mount option that conflicts with another one, with the NFS version (3, 4.1 ...),
@@ -72,10 +41,4 @@ function numberProblems(options: ReadonlyMap<string, string>): string[] {
   });
   const tooLong = wrong.length === 0 && Number(options.get('timeo') ?? 0) > maxTimeo;
   return [...wrong, ...(tooLong ? [`timeo is at most ${maxTimeo} over TCP (${maxTimeo / 10} s)`] : [])];
-}
-
-/** Returns the value of each option by name; '' for an option without one. */
-function parseOptions(mountOptions: string): Map<string, string> {
-  const pairs = mountOptions.split(',').map((word) => word.split('='));
-  return new Map(pairs.map(([name = '', value = '']) => [name, value]));
 }

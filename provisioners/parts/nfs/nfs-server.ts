@@ -4,7 +4,7 @@ import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { common, servers } from '../cluster/machines.ts';
 import { file, run } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
-import type { NfsTimes } from './nfs-client.ts';
+import type { NfsTimes } from '../../../lab/software/nfs/timers.ts';
 
 /**
  * Writes a drop-in of nfs-server.service. NFSv4.1 clients compare the server's scope, which the kernel takes

@@ -1,4 +1,3 @@
-import { resetByServer } from '../../../lab/results/clients/client-timers.ts';
 import type { Health } from '../../../lab/stack.ts';
 import type { Daemon } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
@@ -8,9 +7,16 @@ import { replicaFileReader, printEncoded, type Replica } from '../../model/repli
 import { clientKernelLog, clientsReadEachOther, filesIn, onEachClient } from '../cluster/clients.ts';
 import { common, commonService } from '../cluster/machines.ts';
 import { condition } from '../guest/conditions.ts';
-import { nfsClientTerms, nfsClientTiming, type NfsTimes, type NfsMount } from './nfs-client.ts';
-import { gracePhases, graceWatch } from './nfs-grace.ts';
-import { nfsTimeouts } from './nfs-options.ts';
+import { graceWatch } from '../../../lab/software/nfs/log.ts';
+import { gracePhases } from './nfs-grace.ts';
+import {
+  nfsTimeouts,
+  nfsClientTerms,
+  nfsClientTiming,
+  resetByServer,
+  type NfsTimes,
+  type NfsMount,
+} from '../../../lab/software/nfs/timers.ts';
 
 /**
  * After a kill, start only mountd again (`startsAlone`). Restarting its unit would also restart nfsd, and

@@ -5,7 +5,7 @@ import type { Setting, Settings } from '../../../lab/stack.ts';
 import { servers } from '../cluster/machines.ts';
 import { onOffSetting } from '../guest/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
-import { detectionMs } from './pacemaker-takeover.ts';
+import { detectionMs } from '../../../lab/software/corosync/timers.ts';
 
 export const corosyncUnitSettings = (isOn: boolean): Setting[] => [
   onOffSetting(

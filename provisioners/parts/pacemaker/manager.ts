@@ -1,16 +1,17 @@
 import { secondsOf } from '../../../lab/own-cluster/source.ts';
-import { tokenRetransmitMs } from '../../../lab/results/advice/tuning.ts';
+import { tokenRetransmitMs, detectionMs } from '../../../lab/software/corosync/timers.ts';
 import type { Health, Settings, Waits } from '../../../lab/stack.ts';
 import type { FaultTargets, OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { sum } from '../../model/budget.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
 import { othersThan } from '../../model/server-state.ts';
 import { condition, conditionFromProblems } from '../guest/conditions.ts';
-import { parsePacemakerLine } from './pacemaker-log.ts';
+import { parsePacemakerLine } from '../../../lab/software/pacemaker/log.ts';
 import { parseStatus, statusCommand, type ClusterStatus } from './pacemaker-status.ts';
-import { takeoverDelays, detectionMs, firstPhases, type TakeoverOptions } from './pacemaker-takeover.ts';
+import { firstPhases } from './pacemaker-takeover.ts';
+import { takeoverDelays, type TakeoverOptions } from '../../../lab/software/pacemaker/timers.ts';
+import { sum } from '../../../lab/software/delay.ts';
 
 export interface PacemakerOptions extends TakeoverOptions {
   networks: readonly string[];

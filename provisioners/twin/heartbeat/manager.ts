@@ -1,6 +1,6 @@
 import { placeText, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Hopeless } from '../../../lab/stack/plans/plan.ts';
-import { parseLog } from '../../../lab/results/events/log-lines.ts';
+import { parseLog } from '../../../lab/software/log-lines.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { condition } from '../../parts/guest/conditions.ts';

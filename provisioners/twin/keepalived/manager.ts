@@ -7,16 +7,17 @@ import type { OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { termsOf } from '../../model/budget.ts';
-import type { Manager, Timer } from '../../model/cluster-model.ts';
+import type { Manager } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
-import { drbdSilenceMs } from '../../parts/cluster/drbd.ts';
 import { condition } from '../../parts/guest/conditions.ts';
 import { run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
-import { parseKeepalivedLine } from '../../parts/keepalived/keepalived-log.ts';
+import { parseKeepalivedLine } from '../../../lab/software/keepalived/log.ts';
+import type { Timer } from '../../../lab/software/delay.ts';
+import { drbdSilenceMs } from '../../../lab/software/drbd/timers.ts';
 
 /**
  * Kernel and network events that show that a resource has started. keepalived does not log what its scripts

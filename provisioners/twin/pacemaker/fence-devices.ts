@@ -3,7 +3,6 @@ import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import type { FenceDelay } from '../../parts/pacemaker/pacemaker-takeover.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
 import { fenceBehaviourLine } from '../../../lab/machines/fabric/fencing.ts';
@@ -16,6 +15,7 @@ import {
 } from '../../../lab/own-cluster/fencing.ts';
 import type { FenceLevel } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
+import type { FenceDelay } from '../../../lab/software/pacemaker/timers.ts';
 
 export function fences(settings: Settings): boolean {
   return isOn(String(settings['property.fencing-enabled'] ?? settings['property.stonith-enabled'] ?? true));

@@ -28,6 +28,7 @@ import { quorumDeviceOf, sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import type { HealthCheck } from '../../model/cluster-model.ts';
 import { checkThat } from '../../parts/guest/conditions.ts';
 import { sbdDisks } from '../shared-disks.ts';
+import { defaultTokenCoefficientMs } from '../../../lab/software/corosync/timers.ts';
 
 const cibFile = '/root/lab-cib.xml';
 const startTimeoutSeconds = 180;
@@ -41,9 +42,6 @@ const upgrade = [
   `CIB_file=${cibFile}.old cibadmin --upgrade --force`,
   `CIB_file=${cibFile}.old cibadmin --query --scope configuration >${cibFile}`,
 ];
-
-/** Each node after the second adds this to the token timeout (corosync.conf(5)). */
-const defaultTokenCoefficientMs = 650;
 
 export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   const { server: preferred, score } = preferenceOf(layout);

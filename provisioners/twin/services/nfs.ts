@@ -9,7 +9,7 @@ import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { allEditions, oneOf } from '../../parts/guest/setting-values.ts';
 import { run, file } from '../../parts/guest/steps.ts';
 import { nfs4TimesOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
-import { graceWatch } from '../../parts/nfs/nfs-grace.ts';
+import { graceWatch } from '../../../lab/software/nfs/log.ts';
 import { mountOptionProblems } from '../../parts/nfs/nfs-options.ts';
 import { mountOptionsSetting } from '../../parts/nfs/nfs-settings.ts';
 import { nfsClients } from '../../parts/nfs/service.ts';

@@ -3,8 +3,8 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Night } from '../../../lab/results/nights/night.ts';
 import { cellKey } from '../../../lab/results/nights/night.ts';
-import { saveNight, nightDirectory } from '../../../lab/results/store/night-files.ts';
-import { openStore } from '../../../lab/results/store/open-store.ts';
+import { saveNight, nightDirectory } from '../../../lab/store/night-files.ts';
+import { openStore } from '../../../lab/store/open-store.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 import { inFolder, runLab } from './run-lab.ts';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { healthLines, print, printColoured, printJson, printNote } from '../../../lab/cli/output.ts';
 import { nightView } from '../../../lab/cli/nights/night-view.ts';
 import { drawProgress } from '../../../lab/cli/terminal/progress.ts';
-import { openStore } from '../../../lab/results/store/open-store.ts';
+import { openStore } from '../../../lab/store/open-store.ts';
 import { keepWhole, nightOf } from '../../fixtures/night-folders.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 import { collector, inFolder, runLab } from './run-lab.ts';

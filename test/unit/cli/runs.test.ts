@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openStore } from '../../../lab/results/store/open-store.ts';
+import { openStore } from '../../../lab/store/open-store.ts';
 import { keepAsBefore, smallRecord } from '../../fixtures/runs.ts';
 import { inFolder, runLab } from './run-lab.ts';
 

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { timerThatEnded } from '../../../lab/explain/rules/client-timer.ts';
-import { clientTimers, resetByServer } from '../../../lab/results/clients/client-timers.ts';
 import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { stallIn } from '../../fixtures/one-stall.ts';
+import { clientTimers, resetByServer } from '../../../lab/software/nfs/timers.ts';
 
 const kinds = {
   again: 'retransmission',

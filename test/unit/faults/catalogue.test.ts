@@ -5,7 +5,7 @@ import type { FaultSite } from '../../../lab/faults/parts/fault-site.ts';
 import { stacks } from '../../../lab/cli/registry.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { UsageError } from '../../../lab/util/errors.ts';
-import { withEffectsOfName } from '../../../lab/results/migrations/older-effects.ts';
+import { withEffectsOfName } from '../../../lab/store/migrations/older-effects.ts';
 import { event } from '../../fakes/cluster-events.ts';
 import { inFolder, runLab } from '../cli/run-lab.ts';
 

@@ -4,11 +4,11 @@ import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { topology } from '../../../provisioners/pacemaker-centos7/layout.ts';
-import { detectionMs } from '../../../provisioners/parts/pacemaker/pacemaker-takeover.ts';
 import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
 import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { crmMonXml } from '../../fixtures/crm-mon.ts';
 import { membersOf } from './members.ts';
+import { detectionMs } from '../../../lab/software/corosync/timers.ts';
 
 const { health, readBack, redundant, active, budget, timeouts, phases } = membersOf(pacemakerCentos7);
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { migratePhase } from '../../../lab/results/migrations/older-details.ts';
-import { withGuessedFacts } from '../../../lab/results/migrations/older-facts.ts';
+import { migratePhase } from '../../../lab/store/migrations/older-details.ts';
+import { withGuessedFacts } from '../../../lab/store/migrations/older-facts.ts';
 import { recordSchema } from '../../../lab/results/record.ts';
 import { parseRecord } from '../../fixtures/kept-records.ts';
 import { recordOfSchema1, recordOfSchema2 } from '../../fixtures/old-record.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { cameUp, runUnattended } from '../../../lab/run/run-once.ts';
 import type { Scenario } from '../../../lab/scenario.ts';
-import { openStore } from '../../../lab/results/store/open-store.ts';
+import { openStore } from '../../../lab/store/open-store.ts';
 import { HostError, InterruptedError, UsageError } from '../../../lab/util/errors.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab } from '../../fakes/lab.ts';

@@ -3,10 +3,10 @@ import { Rules, type CellJudgement } from '../../../results/nights/judgement.ts'
 import { measuredRuns, type Night } from '../../../results/nights/night.ts';
 import { lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import { emptyBaseline, changeBaseline } from '../../../results/store/baseline-file.ts';
-import { readJudgement } from '../../../results/store/judgement-file.ts';
-import { nightNamed } from '../../../results/store/night-files.ts';
-import { openStore } from '../../../results/store/open-store.ts';
+import { emptyBaseline, changeBaseline } from '../../../store/baseline-file.ts';
+import { readJudgement } from '../../../store/judgement-file.ts';
+import { nightNamed } from '../../../store/night-files.ts';
+import { openStore } from '../../../store/open-store.ts';
 import { UsageError } from '../../../util/errors.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import { harmsOf, lossCheck, type AcceptedFailure } from './failed-checks.ts';

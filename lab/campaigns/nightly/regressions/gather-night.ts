@@ -7,7 +7,7 @@ import type { NightPoint, NightReport } from '../../../results/nights/night-repo
 import { inOrderOfHistory, inOrderOfPlan, measuredRuns, type Night } from '../../../results/nights/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { UnreadableRun } from '../../../results/store.ts';
-import { nightNamed } from '../../../results/store/night-files.ts';
+import { nightNamed } from '../../../store/night-files.ts';
 import { distributionOf } from '../../../util/statistics.ts';
 
 /** The number of nights in a sparkline, including the current night. */

@@ -7,8 +7,8 @@ import { acceptByHand } from '../../../../lab/campaigns/nightly/regressions/acce
 import { Rules } from '../../../../lab/results/nights/judgement.ts';
 import type { BuiltInFailure } from '../../../../lab/results/nights/known-failure.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
-import { readBaseline } from '../../../../lab/results/store/baseline-file.ts';
-import { readNights } from '../../../../lab/results/store/night-files.ts';
+import { readBaseline } from '../../../../lab/store/baseline-file.ts';
+import { readNights } from '../../../../lab/store/night-files.ts';
 import { aHostClass, keepWhole, nightOf, type NightRun } from '../../../fixtures/night-folders.ts';
 import { smallRecord } from '../../../fixtures/runs.ts';
 

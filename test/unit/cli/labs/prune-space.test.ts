@@ -4,7 +4,7 @@ import { mkdir, open, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { rememberHome } from '../../../../lab/cli/labs/known-labs.ts';
 import { withLock } from '../../../../lab/run/cluster/lab-folder.ts';
-import { openStore } from '../../../../lab/results/store/open-store.ts';
+import { openStore } from '../../../../lab/store/open-store.ts';
 import { overlay } from '../../../fixtures/overlay.ts';
 import { smallRecord } from '../../../fixtures/runs.ts';
 import { inFolder, runLab } from '../run-lab.ts';

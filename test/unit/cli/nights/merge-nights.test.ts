@@ -5,9 +5,9 @@ import { join, resolve } from 'node:path';
 import type { CliContext, GlobalOptions } from '../../../../lab/cli/program.ts';
 import { finishNight, mergeAndPrint } from '../../../../lab/cli/nights/print-night.ts';
 import type { MergeRequest } from '../../../../lab/campaigns/nightly/conclude-night.ts';
-import { saveJudgement } from '../../../../lab/results/store/judgement-file.ts';
+import { saveJudgement } from '../../../../lab/store/judgement-file.ts';
 import { Rules, type Judgement } from '../../../../lab/results/nights/judgement.ts';
-import { readNights } from '../../../../lab/results/store/night-files.ts';
+import { readNights } from '../../../../lab/store/night-files.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import {
   keepNightText,

@@ -6,7 +6,7 @@ import type { CliContext, GlobalOptions } from '../../../../lab/cli/program.ts';
 import { finishNight, nightParts, type NightParts } from '../../../../lab/cli/nights/print-night.ts';
 import type { FinishRequest, FinishedNight } from '../../../../lab/campaigns/nightly/conclude-night.ts';
 import { Rules } from '../../../../lab/results/nights/judgement.ts';
-import { saveNight } from '../../../../lab/results/store/night-files.ts';
+import { saveNight } from '../../../../lab/store/night-files.ts';
 import type { NightDocument } from '../../../../reports/night/json.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { keepNightText, keepWhole, nightOf, type NightRun } from '../../../fixtures/night-folders.ts';

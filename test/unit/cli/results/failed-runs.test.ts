@@ -13,7 +13,7 @@ import {
 import type { CliContext } from '../../../../lab/cli/program.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
-import { openStore } from '../../../../lab/results/store/open-store.ts';
+import { openStore } from '../../../../lab/store/open-store.ts';
 import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
 import { recordWithLoss } from '../../../fixtures/bad-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';

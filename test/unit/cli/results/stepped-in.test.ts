@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { openStore } from '../../../../lab/results/store/open-store.ts';
+import { openStore } from '../../../../lab/store/open-store.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
 import { stallText } from '../../../../reports/runs/listed-run.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';

@@ -7,7 +7,7 @@ import { stateFolder } from '../../../../lab/machines/host/folders.ts';
 import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { boxOfNodes } from '../../../../lab/providers/vagrant/source-box.ts';
 import { findRivals } from '../../../../lab/providers/virtualbox/rivals.ts';
-import { linkLatest } from '../../../../lab/results/store/latest-link.ts';
+import { linkLatest } from '../../../../lab/store/latest-link.ts';
 import { HostError, InterruptedError } from '../../../../lab/util/errors.ts';
 import { holdLock, lockPurpose } from '../../../../lab/util/files/file-lock.ts';
 import { silent } from '../../../../lab/util/progress.ts';

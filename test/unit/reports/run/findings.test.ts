@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
-import { withEffectsOfName } from '../../../../lab/results/migrations/older-effects.ts';
-import { withDetails } from '../../../../lab/results/events/event-details.ts';
+import { withEffectsOfName } from '../../../../lab/store/migrations/older-effects.ts';
+import { withDetails } from '../../../../lab/software/event-details.ts';
 import type { EventKind } from '../../../../lab/results/events/event-kinds.ts';
 import { type RunRecord, type HoldingPeriod } from '../../../../lab/results/record.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';

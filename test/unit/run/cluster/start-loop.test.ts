@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { loopInWords } from '../../../../lab/results/state/loops.ts';
+import { loopInWords } from '../../../../lab/explain/loops/loops.ts';
 import { loopFinder } from '../../../../lab/run/cluster/start-loop.ts';
-import { parsePacemakerLine } from '../../../../provisioners/parts/pacemaker/pacemaker-log.ts';
+import { parsePacemakerLine } from '../../../../lab/software/pacemaker/log.ts';
 import { syslogOfRestarts } from '../../../fakes/cluster-events.ts';
 
 const newFinder = () => {

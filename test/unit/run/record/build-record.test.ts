@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { withEffectsOfName } from '../../../../lab/results/migrations/older-effects.ts';
+import { withEffectsOfName } from '../../../../lab/store/migrations/older-effects.ts';
 import { hostClock } from '../../../../lab/util/time/lab-clock.ts';
 import { noNfsLock } from '../../../../lab/run/writers/nfs-lock.ts';
 import { crcOf, formatRecord, payloadOf } from '../../../../lab/run/writers/written-records.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../../../lab/campaigns/nightly/regressions/accept.ts';
 import { judgeNight } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
-import { emptyBaseline } from '../../../../../lab/results/store/baseline-file.ts';
+import { emptyBaseline } from '../../../../../lab/store/baseline-file.ts';
 import { key, nightWith, runsOf } from './night-of.ts';
 
 const stalls = [28.1, 28.5, 28.3];

@@ -9,10 +9,10 @@ import { heartbeatEtchIscsi } from '../../../../../provisioners/heartbeat-etch-i
 import { heartbeatSarge } from '../../../../../provisioners/heartbeat-sarge.ts';
 import { pacemakerCentos7 } from '../../../../../provisioners/pacemaker-centos7.ts';
 import { eventually } from '../../../../fakes/failure.ts';
-import { nfsClientTerms } from '../../../../../provisioners/parts/nfs/nfs-client.ts';
-import { graceWatch, parseGraceLine } from '../../../../../provisioners/parts/nfs/nfs-grace.ts';
+import { graceWatch, parseGraceLine } from '../../../../../lab/software/nfs/log.ts';
 import { mountedOptions } from '../../../../../provisioners/parts/nfs/service.ts';
-import { mountOptionProblems, nfsTimeouts } from '../../../../../provisioners/parts/nfs/nfs-options.ts';
+import { mountOptionProblems } from '../../../../../provisioners/parts/nfs/nfs-options.ts';
+import { nfsTimeouts, nfsClientTerms } from '../../../../../lab/software/nfs/timers.ts';
 
 describe('options of an NFS mount', () => {
   it('have the defaults of nfs(5) over TCP', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { cibXml, primitive } from '../../../../../provisioners/parts/pacemaker/pacemaker-cib.ts';
-import { parsePacemakerLine } from '../../../../../provisioners/parts/pacemaker/pacemaker-log.ts';
+import { parsePacemakerLine } from '../../../../../lab/software/pacemaker/log.ts';
 import { parseStatus } from '../../../../../provisioners/parts/pacemaker/pacemaker-status.ts';
 import { crmMonXml } from '../../../../fixtures/crm-mon.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { once } from 'node:events';
 import { expect } from 'chai';
-import { parseHeartbeatLine } from '../../../../../provisioners/parts/heartbeat/heartbeat-log.ts';
+import { parseHeartbeatLine } from '../../../../../lab/software/heartbeat/log.ts';
 import { apacheResourceScript } from '../../../../../provisioners/heartbeat-etch-apache/current.ts';
 
 describe('the resource script of Apache', () => {

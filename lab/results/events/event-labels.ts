@@ -1,0 +1,52 @@
+/** The labels of notable log lines. The `log.ts` of each program in lab/software/ has their patterns. */
+export type LogLabel =
+  // Pacemaker
+  | 'monitor-failed'
+  | 'monitor-result'
+  | 'probe-failed'
+  | 'barred'
+  | 'fatal-failure'
+  | 'decided'
+  | 'attribute-changed'
+  | 'unmanaged'
+  | 'joins-in-standby'
+  | 'transition-failed'
+  | 'no-dc-found'
+  | 'failure-expired'
+  | 'to-be-fenced'
+  | 'fence-delayed'
+  | 'fence-refused'
+  | 'fencing-given-up'
+  | 'heard-of-own-fencing'
+  // Corosync
+  | 'waits-for-all'
+  // heartbeat
+  | 'script-failed'
+  | 'script-succeeded'
+  | 'resource-group'
+  // keepalived
+  | 'check-failed'
+  | 'fault-state'
+  | 'startup-delayed'
+  // several cluster managers
+  | 'manager-begun'
+  | 'message-rejected'
+  // DRBD
+  | 'promotion-refused'
+  | 'fence-handler-broken'
+  | 'request-timed-out'
+  | 'split-brain-solved'
+  | 'split-brain'
+  | 'handler-hung'
+  | 'handler-called'
+  | 'handler-ended'
+  | 'constraint-placed'
+  | 'constraint-removed'
+  // file systems
+  | 'fs-stopped'
+  | 'fs-errors';
+
+/** The values of `shows` for events that `lab` itself creates. Only older records have `only-slow`. */
+type OwnLabel = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow' | 'as-found';
+/** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
+export type EventLabel = LogLabel | OwnLabel;
