@@ -5,12 +5,11 @@ import { InfrastructureError, ignoring } from '../util/errors.ts';
 import { connectFabric, type FabricConnection } from '../machines/fabric/client.ts';
 import { stopFabric } from '../machines/fabric/start.ts';
 import { deriveKeyPair } from '../machines/derived-key.ts';
-import { defaultHardware, hardwareFacts } from './qemu/virtual-time/hardware.ts';
+import { defaultHardware, hardwareFacts, withWanted } from './qemu/virtual-time/hardware.ts';
 import type { PackageSource } from '../machines/platforms/package-source.ts';
 import type { Progress } from '../util/progress.ts';
 import { providerCapabilities, type Lab, type LabRequest, type Provider } from '../provider.ts';
 import { together } from '../util/concurrent.ts';
-import { timeKindOf } from './qemu/arguments.ts';
 import { giveIdentity } from './qemu/give-identity.ts';
 import { ensureKvmIsNotLost, ensureKvmOpens } from './qemu/keep-kvm.ts';
 import { ensureMemory, prepareClones, type Prepared } from './qemu/prepare.ts';
@@ -58,7 +57,7 @@ export function qemuProvider(options: QemuOptions): Provider {
     ...(time === 'virtual' && {
       expectedHost: async () => {
         const flushMs = (await canDelayFlushes()) === false ? 0 : defaultHardware.flushMs;
-        const hardware = hardwareFacts({ ...defaultHardware, flushMs, ...virtualTime });
+        const hardware = hardwareFacts(withWanted({ ...defaultHardware, flushMs }, virtualTime));
         return { accelerator: 'virtual', host: { qemu: (await qemuVersion()).number, ...hardware } };
       },
     }),
@@ -120,7 +119,7 @@ async function placeOf(home: string, request: LabRequest, machines: Machines): P
     machines,
     hostFacts: {
       ...cpuFacts(),
-      ...(timeKindOf(accelerator) === 'virtual' ? hardwareFacts(accelerator) : {}),
+      ...(accelerator.gateVersion === undefined ? {} : hardwareFacts(accelerator)),
       qemu: (await qemuVersion()).number,
       image,
       imageBuild,
@@ -178,7 +177,7 @@ async function withPossibleFlushes(
   progress: Progress,
 ): Promise<Machines> {
   const { accelerator } = machines;
-  if (accelerator.flushMs === undefined) return machines;
+  if (accelerator.gateVersion === undefined) return machines;
   const flushMs = await restorableFlushMs(accelerator.flushMs, virtualTime?.flushMs, progress);
   return { ...machines, accelerator: { ...accelerator, flushMs } };
 }

@@ -128,7 +128,7 @@ const internalFiles = {
   '.lab/<name>/': ['dirty'],
   'nodes/': ['disk.qcow2', 'saved'],
   'snapshots/': ['complete'],
-  'fencing/': ['order.json', 'fencing.log'],
+  'fencing/': ['config.json', 'fencing.log'],
   'images/': ['disk.raw', 'vmlinuz', 'initrd', 'image.json'],
   'bases/': ['memory'],
   'boxes/': ['box.json', 'metadata.json', 'partition.raw'],

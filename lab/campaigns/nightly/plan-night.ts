@@ -14,7 +14,7 @@ import type { KnownParts, PlannedCell } from './matrix.ts';
 import { needsAttention, tasksInOrder, type CellHistory, type Task } from './order.ts';
 import type { HasCapacity } from './schedule.ts';
 import type { RunHost } from '../../run/run-once.ts';
-import type { KnownLab, OwnStack } from '../../run/cluster/lab-folder.ts';
+import { isFromOlderVersion, type KnownLab, type OwnStack } from '../../run/cluster/lab-folder.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 import { readOrEmpty } from '../../util/files/files.ts';
 import { cpuFacts } from '../../machines/host/processor.ts';
@@ -86,6 +86,7 @@ export async function planNight(
         description.provider === provider.name &&
         description.snapshot !== null &&
         state !== 'damaged' &&
+        !isFromOlderVersion(description) &&
         sameSettings(description.settings, cell.all),
     );
   const known = { durations: durationsOf({ cache }), isFrozen, isVirtual, runs: isVirtual ? [] : hostRuns };

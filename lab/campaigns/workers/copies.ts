@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { constants, copyFile, link, readdir, rm } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { qemuProvider } from '../../providers/qemu.ts';
@@ -59,8 +58,7 @@ export async function copyFrozen(name: string, fromHome: string, toHome: string)
     const files = saved
       .filter((each) => each.isFile())
       .map((each) => relative(from, join(each.parentPath, each.name)));
-    const inspection = existsSync(join(from, healthyFile)) ? [healthyFile] : [];
-    for (const file of [...files, ...inspection, 'machines.json', 'lab.json']) {
+    for (const file of [...files, healthyFile, 'machines.json', 'lab.json']) {
       const source = join(from, file);
       const target = join(to, file);
       await makeFolder(dirname(target), { mode: 0o700 });

@@ -17,9 +17,9 @@ import { readRunOrLatest } from '../results/records.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { imageId } from '../../providers/qemu/image.ts';
-import { storedHardware, VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
+import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
 import type { Repeat } from '../../run/stage/fault-delay.ts';
-import { labDirectory, labsHome, readLabJson } from '../../run/cluster/lab-folder.ts';
+import { isFromOlderVersion, labDirectory, labsHome, readLabJson } from '../../run/cluster/lab-folder.ts';
 import type { Scenario } from '../../scenario.ts';
 import { platformOf } from '../../stack/application-settings.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
@@ -108,7 +108,7 @@ async function replayOf(
   const known = await readLabJson(labDirectory(labsHome(context.cwd), name));
   const { spec, provider } = await labAsRecorded(context, { ...options, name }, record, known);
   ensureSuited(scenario, spec);
-  const isSameLab = known !== undefined && hasRunOn(record, known);
+  const isSameLab = known !== undefined && !isFromOlderVersion(known) && hasRunOn(record, known);
   const current = {
     qemu: (await spec.provider.expectedHost?.())?.host['qemu'],
     image: isSameLab ? undefined : imageId(platformOf(spec.stack, record.edition, spec.settings)),
@@ -202,7 +202,7 @@ function ensureSameVersions(
  */
 function hardwareOf({ host: { mips, flushMs } }: RunRecord): VirtualHardware {
   return VirtualHardware.parse(
-    mips === undefined ? storedHardware({}) : { mips: Number(mips), flushMs: Number(flushMs) },
+    mips === undefined ? { mips: 1000, flushMs: 0 } : { mips: Number(mips), flushMs: Number(flushMs) },
   );
 }
 

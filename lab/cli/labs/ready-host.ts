@@ -19,7 +19,7 @@ import { ensureQemuParts } from '../../machines/host/qemu-versions.ts';
 import { HostError } from '../../util/errors.ts';
 import { vagrantCandidates } from './candidates.ts';
 import { listLabs, rememberHome } from './known-labs.ts';
-import { labsHome } from '../../run/cluster/lab-folder.ts';
+import { isFromOlderVersion, labsHome } from '../../run/cluster/lab-folder.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import type { CliContext } from '../program.ts';
@@ -79,7 +79,9 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
   // An unchanged lab is restored on the image that it was built from, which may be an older one.
   const stored = existingLab?.description;
   const isUnchanged =
-    stored?.stack === spec.stack.name && sameSettings(stored.settings, buildSettingsOf(spec.settings));
+    stored?.stack === spec.stack.name &&
+    !isFromOlderVersion(stored) &&
+    sameSettings(stored.settings, buildSettingsOf(spec.settings));
   const needed = {
     memoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
     imageIsBuilt: isUnchanged

@@ -13,6 +13,7 @@ import {
 } from './known-labs.ts';
 import {
   descriptionFile,
+  isFromOlderVersion,
   labsHome,
   type KnownLab,
   type LabDescription,
@@ -101,7 +102,9 @@ export async function labRequest(
     existing !== undefined &&
     isBuiltFrom(existing.description, chosen) &&
     requestsNoChange(asked, config, chosen);
-  const { edition, settings: clusterSettings } = keepsSettings ? existing.description : resolved;
+  const { edition, settings: clusterSettings } = keepsSettings
+    ? keptBy(existing.description, chosen, config)
+    : resolved;
   const perRunSettings = Object.entries(resolved.settings).filter(([setting]) => isPerRun(setting));
   const settings = { ...clusterSettings, ...Object.fromEntries(perRunSettings) };
   return {
@@ -112,6 +115,16 @@ export async function labRequest(
       value === resolved.settings[name] ? [] : `${name}=${value}`,
     ),
   };
+}
+
+/** A lab of an older version is provisioned again, so its settings must be those that the stack has today. */
+function keptBy(
+  lab: LabDescription,
+  chosen: ChosenStack,
+  config: LabConfig,
+): Pick<LabSpec, 'edition' | 'settings'> {
+  if (!isFromOlderVersion(lab)) return lab;
+  return resolveRequest(chosen, { edition: lab.edition, recorded: lab.settings }, config);
 }
 
 /**

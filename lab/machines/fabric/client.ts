@@ -61,7 +61,7 @@ export async function connectFabric(
   const onLine = (line: string): void => {
     const message = validJson(messageSchema, line);
     if (message === undefined) socket.destroy(new Error(`not a message: ${line.slice(0, 200)}`));
-    else if ('observer' in message) observers.get(message.observer)?.(message.sighting);
+    else if ('observer' in message) observers.get(message.observer)?.(message.event);
     else if ('error' in message) pending.get(message.reply)?.reject(errorFrom(message.error));
     else pending.get(message.reply)?.resolve(message.result);
   };

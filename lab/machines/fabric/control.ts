@@ -186,14 +186,14 @@ function startObserver(
   let missed = 0;
   const reportMissed = (): void => {
     if (missed === 0) return;
-    send({ observer, sighting: { kind: 'missed', atMs: labClock.nowMs(), count: missed } });
+    send({ observer, event: { kind: 'missed', atMs: labClock.nowMs(), count: missed } });
     missed = 0;
   };
   const report = (networkEvent: NetworkEvent): void => {
     if (socket.writableLength > maxNetworkEventBytes) missed++;
     else {
       reportMissed();
-      send({ observer, sighting: networkEvent });
+      send({ observer, event: networkEvent });
     }
   };
   socket.on('drain', reportMissed);

@@ -64,9 +64,7 @@ export const messageSchema = z.union([
       hint: z.exactOptional(z.string()),
     }),
   }),
-  // A network event. The key must stay `sighting`, because a fabric started by an older version of lab may
-  // still be running.
-  z.strictObject({ observer: id, sighting: networkEventSchema }),
+  z.strictObject({ observer: id, event: networkEventSchema }),
 ]);
 
 export type Message = z.output<typeof messageSchema>;

@@ -10,17 +10,17 @@ import { hasVirtualisation } from '../../machines/host/processor.ts';
 import { hostClock } from '../../util/time/lab-clock.ts';
 import { InterruptedError, messageOf } from '../../util/errors.ts';
 import { diesWithParent } from '../../util/programs/run-program.ts';
-import { cpuModels, Accelerator } from './arguments.ts';
+import { cpuModels, RealTimeAccelerator } from './arguments.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { qemuProgram, qemuVersion } from '../../machines/host/qemu-versions.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
 
-export interface DetectedAccelerator extends Accelerator {
+export interface DetectedAccelerator extends RealTimeAccelerator {
   /** The outcome of the boot test, e.g. "a kernel booted under KVM in 0.8 s". */
   why: string;
 }
 
-const CachedResult = Accelerator.pick({ name: true, threads: true }).extend({
+const CachedResult = RealTimeAccelerator.pick({ name: true, threads: true }).extend({
   host: z.string(),
   why: z.string(),
 });
@@ -70,7 +70,7 @@ export async function mayUseKvm(): Promise<boolean> {
 }
 
 /** Returns the accelerator that the last boot test chose, or undefined if the test must be run (again). */
-export async function knownAccelerator(): Promise<Accelerator['name'] | undefined> {
+export async function knownAccelerator(): Promise<RealTimeAccelerator['name'] | undefined> {
   return (await cachedResult())?.name;
 }
 
@@ -82,7 +82,7 @@ function cacheFile(): string {
  * Returns true if a boot test gave the best result possible on this host, and so need not be repeated. A
  * worse result may be temporary: the host was busy, or VirtualBox was using the CPU's virtualisation.
  */
-export function isFinal({ name, threads }: Accelerator, kvmShouldWork: boolean): boolean {
+export function isFinal({ name, threads }: RealTimeAccelerator, kvmShouldWork: boolean): boolean {
   return name === 'kvm' || (threads === 'multi' && !kvmShouldWork);
 }
 

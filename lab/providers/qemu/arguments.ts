@@ -8,20 +8,24 @@ import { savedState, socketNetdev } from '../../machines/host/qemu-versions.ts';
 import type { LabTime } from '../../provider.ts';
 import { errorLogArguments } from './error-log.ts';
 import type { MachineSockets } from './paths.ts';
-import { storedHardware, VirtualHardware } from './virtual-time/hardware.ts';
+import { ChosenHardware } from './virtual-time/hardware.ts';
 import { gatePlugin } from './virtual-time/plugin.ts';
 
-export const Accelerator = z.strictObject({
+export const RealTimeAccelerator = z.strictObject({
   name: z.enum(['kvm', 'tcg']),
   /** Only for tcg: one host thread for each virtual processor, or one for all. */
   threads: z.enum(['multi', 'single']),
-  /**
-   * Set only in virtual time: the QEMU plugin API version for the "gate", the plugin that controls the
-   * guest's clock.
-   */
-  gateVersion: z.number().optional(),
-  ...VirtualHardware.shape,
+  gateVersion: z.undefined().optional(),
 });
+export type RealTimeAccelerator = z.infer<typeof RealTimeAccelerator>;
+
+const VirtualTimeAccelerator = RealTimeAccelerator.extend({
+  /** The QEMU plugin API version for the "gate", the plugin that controls the guest's clock. */
+  gateVersion: z.number(),
+  ...ChosenHardware.shape,
+});
+
+export const Accelerator = z.union([RealTimeAccelerator, VirtualTimeAccelerator]);
 export type Accelerator = z.infer<typeof Accelerator>;
 
 export function timeKindOf({ gateVersion }: Accelerator): LabTime {
@@ -211,7 +215,9 @@ export function qemuArguments(spec: MachineSpec): string[] {
     ...['-device', `virtserialport,bus=channels.0,nr=2,chardev=commands,name=${commandPort}`],
     ...['-chardev', fabricChardev('fence', spec.fenceSocket)],
     ...['-device', `virtserialport,bus=channels.0,nr=1,chardev=fence,name=${fencePort}`],
-    ...(isVirtual ? virtualTimeArgs(spec) : ['-device', 'virtio-rng-pci', '-device', 'vmgenid,guid=auto']),
+    ...(isVirtual
+      ? virtualTimeArgs(spec, accelerator)
+      : ['-device', 'virtio-rng-pci', '-device', 'vmgenid,guid=auto']),
     ...errorLogArguments(files),
     ...['-pidfile', files.pidFile, '-daemonize'],
   );
@@ -258,9 +264,8 @@ export function clockArguments(mips: number): string[] {
   ];
 }
 
-function virtualTimeArgs(spec: MachineSpec): string[] {
+function virtualTimeArgs(spec: MachineSpec, { mips, flushMs }: ChosenHardware): string[] {
   const { name, gateSocket = '' } = spec;
-  const { mips, flushMs } = storedHardware(spec.accelerator);
   const ports = portsOf(spec).map(({ argument }) => argument);
   const pluginOptions = [`socket=${escapeCommas(gateSocket)}`, `flush-ns=${Math.round(flushMs * 1e6)}`];
   const seed = createHash('sha256').update(name).digest().readUInt32BE();

@@ -44,6 +44,7 @@ export async function ensureBase(
   const host = accelerator.name === 'kvm' ? [processorId()] : [];
   const definition = [savedStateVersion, image.id, hardware, { ...accelerator, ...time }, qemuId, ...host];
   const id = shortHash(JSON.stringify(definition), 16);
+  const booting = accelerator.gateVersion === undefined ? accelerator : { ...accelerator, flushMs: 0 };
   const bases = join(cacheDirectory(), 'bases');
   await makePrivateFolder(bases);
   const base = { disk: join(bases, id, 'disk.qcow2'), memory: join(bases, id, 'memory') };
@@ -57,7 +58,7 @@ export async function ensureBase(
       title: 'boot the base machine',
       waitMs: 10 * 60_000,
       find: () => Promise.resolve(existsSync(base.memory) ? base : undefined),
-      build: ({ out }) => bootAndFreeze(image, hardware, { ...accelerator, flushMs: 0 }, out, signal),
+      build: ({ out }) => bootAndFreeze(image, hardware, booting, out, signal),
     },
     progress,
     signal,

@@ -7,7 +7,7 @@ import { knownAccelerator, detectAccelerator, mayUseKvm } from './accelerator.ts
 import { acceleratorName, type Accelerator } from './arguments.ts';
 import { readMachines, suitsKvmChoice, type WantedMachines } from './kept-machines.ts';
 import { withoutFlushDelay } from './virtual-time/flush-delay.ts';
-import { defaultHardware } from './virtual-time/hardware.ts';
+import { defaultHardware, withWanted } from './virtual-time/hardware.ts';
 import { ensureCompiler, lacksCompiler } from './virtual-time/plugin.ts';
 import { testClockPlugin, type WorkingPlugin } from './virtual-time/prove.ts';
 import { qemuVersion } from '../../machines/host/qemu-versions.ts';
@@ -25,7 +25,7 @@ export async function chooseAccelerator(
   signal: AbortSignal = new AbortController().signal,
 ): Promise<Accelerator> {
   const virtualTimeAccelerator = ({ version, delaysFlushes }: WorkingPlugin): Accelerator => {
-    const hardware = { ...defaultHardware, ...virtualTime };
+    const hardware = withWanted(defaultHardware, virtualTime);
     const flushMs = delaysFlushes ? hardware.flushMs : withoutFlushDelay(virtualTime?.flushMs, progress);
     return { name: 'tcg', threads: 'single', gateVersion: version, ...hardware, flushMs };
   };

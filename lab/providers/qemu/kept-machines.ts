@@ -6,7 +6,7 @@ import { kvmChoice } from '../../machines/host/kvm.ts';
 import { timeKindOf, type Accelerator } from './arguments.ts';
 import { Machines } from './place.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
-import { storedHardware, type VirtualHardware } from './virtual-time/hardware.ts';
+import { withWanted, type VirtualHardware } from './virtual-time/hardware.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
 
 /**
@@ -72,9 +72,9 @@ export async function readMachines(
   const { accelerator, hostKeys } = machines;
   if (topology.nodes.some((node) => hostKeys[node.name] === undefined)) return undefined;
   if (time !== undefined && time !== timeKindOf(accelerator)) return undefined;
-  if (virtualTime === undefined || timeKindOf(accelerator) === 'real') return machines;
-  const stored = storedHardware(accelerator);
-  const wanted = { ...stored, ...virtualTime };
-  if (wanted.mips !== stored.mips || (wanted.flushMs !== stored.flushMs && !restores)) return undefined;
-  return { ...machines, accelerator: { ...accelerator, ...virtualTime } };
+  if (accelerator.gateVersion === undefined) return machines;
+  const wanted = withWanted(accelerator, virtualTime);
+  if (wanted.mips !== accelerator.mips) return undefined;
+  if (wanted.flushMs !== accelerator.flushMs && !restores) return undefined;
+  return { ...machines, accelerator: { ...accelerator, ...wanted } };
 }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -7,7 +6,6 @@ import { connectFabric, type FabricConnection } from '../../machines/fabric/clie
 import { consoleBytes, lastConsoleLines } from '../../machines/console-file.ts';
 import { commandMachine } from '../../machines/commands/client.ts';
 import type { RemoteMachine } from '../../machines/remote-machine.ts';
-import { SshMachine } from '../../machines/ssh.ts';
 import { seedCommand, wake } from '../../machines/wake.ts';
 import type { Lab, ShellAccess } from '../../provider.ts';
 import { together, withResolvers } from '../../util/concurrent.ts';
@@ -92,11 +90,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     privateKey: place.machines.privateKey,
     hostKey: place.machines.hostKeys[node] ?? '',
   });
-  const machines = names.map((name) => {
-    const { clients } = fabricSockets(runtime, name).commands;
-    // Clusters that an older version of lab started have no command socket, and use SSH.
-    return existsSync(clients) ? commandMachine(name, clients) : new SshMachine(name, () => accessTo(name));
-  });
+  const machines = names.map((name) => commandMachine(name, fabricSockets(runtime, name).commands.clients));
   const machine = (node: string): RemoteMachine => nodeNamed(machines, node);
   const powerOff = async (node: string): Promise<void> => {
     mayBeDown.add(node);

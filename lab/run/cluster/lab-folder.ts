@@ -16,22 +16,42 @@ const folderName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/);
 const OwnStack = z.strictObject({ file: z.string(), plan: z.string() });
 export type OwnStack = z.infer<typeof OwnStack>;
 
-/** The contents of `.lab/<name>/lab.json`, which is written once the lab is provisioned and healthy. */
-export const LabDescription = z.strictObject({
-  schema: z.literal(1),
+/**
+ * The version of lab.json. Raise it when `lab` can no longer use the clusters that it has frozen or started
+ * so far, e.g. after a change of the fabric's protocol. They are then provisioned again.
+ */
+export const labSchema = 2;
+
+const describingFields = {
   name: folderName,
   stack: z.string(),
   ownStack: OwnStack.optional(),
-  /** A hash of the stack's plan and machines with these settings. Absent in older labs. */
-  builtFrom: z.string().optional(),
   edition: z.enum(['period', 'current']),
   provider: z.enum(['qemu', 'virtualbox', 'libvirt']),
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   createdAt: z.string(),
   /** Name of the snapshot of its healthy state; null if the provider has no snapshots. */
   snapshot: folderName.nullable(),
+};
+
+const CurrentDescription = z.strictObject({
+  schema: z.literal(labSchema),
+  ...describingFields,
+  /** A hash of the stack's plan and machines with these settings. */
+  builtFrom: z.string(),
 });
+
+/** Enough to list the lab, to stop it, and to provision it again. */
+const OutdatedDescription = z.object({ schema: z.int().min(1).lt(labSchema), ...describingFields });
+
+/** The contents of `.lab/<name>/lab.json`, which is written once the lab is provisioned and healthy. */
+export const LabDescription = z.union([CurrentDescription, OutdatedDescription]);
 export type LabDescription = z.infer<typeof LabDescription>;
+
+/** Returns true if an older version of `lab` built the lab, so that this one cannot use its machines. */
+export function isFromOlderVersion({ schema }: Pick<LabDescription, 'schema'>): boolean {
+  return schema !== labSchema;
+}
 
 export interface KnownLab {
   description: LabDescription;

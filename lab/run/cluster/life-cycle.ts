@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Fault } from '../../fault.ts';
 import {
   failedLogsDirectory,
+  isFromOlderVersion,
   labDirectory,
   markDirty,
   readLabJson,
@@ -15,7 +16,8 @@ import type { Lab, Provider } from '../../provider.ts';
 import { injectManually, ensureSupported, type ManualFaultOptions } from './manual-fault.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { letSettle } from './settle.ts';
-import { bringUp, labRequestOf } from './up.ts';
+import { labRequestOf } from './description.ts';
+import { bringUp } from './up.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { InfrastructureError, UsageError } from '../../util/errors.ts';
 
@@ -38,13 +40,19 @@ export async function up(
 
 /**
  * Attaches to a running lab, even if it is unfinished or not healthy, or if some of its machines are off.
- * @throws UsageError if there is no such lab, InfrastructureError if it is not running
+ * @throws UsageError if there is no such lab, InfrastructureError if it is outdated or not running
  */
 export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab & Disposable> {
   const nameOption = spec.name === spec.stack.name ? '' : ` --name ${spec.name}`;
-  const hint = `start it with: lab up ${shellQuote(spec.ownStack?.file ?? spec.stack.name)}${nameOption}`;
+  const upCommand = `lab up ${shellQuote(spec.ownStack?.file ?? spec.stack.name)}${nameOption}`;
+  const hint = `start it with: ${upCommand}`;
   const stored = (await readLabJson(directoryOf(spec))) ?? (await readUnfinishedJson(directoryOf(spec)));
   if (stored === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
+  if (isFromOlderVersion(stored))
+    throw new InfrastructureError(
+      `lab '${spec.name}' was built by an older version of lab`,
+      `provision it again with: ${upCommand}`,
+    );
   const lab = await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });
   if (lab === undefined) throw new InfrastructureError(`lab '${spec.name}' is not running`, hint);
   return Object.assign(lab, { [Symbol.dispose]: lab.close.bind(lab) });

@@ -1,5 +1,4 @@
 import { rm } from 'node:fs/promises';
-import { buildSettingsOf, platformOf } from '../../stack/application-settings.ts';
 import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { fenceAgentPath } from '../../machines/fabric/fencing.ts';
 import type { Plan } from '../../stack/plans/plan.ts';
@@ -8,25 +7,25 @@ import { HostError, LabError, InfrastructureError, messageOf } from '../../util/
 import {
   failedLogsDirectory,
   isDirty,
+  isFromOlderVersion,
   labDirectory,
   markClean,
   readLabJson,
   removeLabJson,
   writeLabJson,
   writeUnfinishedJson,
-  type LabDescription,
 } from './lab-folder.ts';
 import type { Progress } from '../../util/progress.ts';
-import type { Lab, LabRequest } from '../../provider.ts';
+import type { Lab } from '../../provider.ts';
 import { problemsOf } from '../../results/cluster/health.ts';
 import type { Health } from '../../stack.ts';
 import { unlessBroken } from '../../util/concurrent.ts';
-import { shortHash } from '../../util/ids/short-hash.ts';
 import { waitFor } from '../../util/time/wait.ts';
 import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
 import { collectLogs } from '../stage/final-state.ts';
 import { inspectedClusterOf } from './cluster-facts.ts';
 import {
+  healthyFile,
   readHealthyInspection,
   removeHealthyInspection,
   saveHealthyInspection,
@@ -35,7 +34,7 @@ import { tryRestore } from './restore.ts';
 import { applyPlan, secretsOf, usualWaitMs } from './apply-plan.ts';
 import { writeFiles } from '../../util/files/files.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
-import { sameSettings } from '../../results/nights/night.ts';
+import { descriptionOf, labRequestOf, sameLab } from './description.ts';
 
 const healthySnapshot = 'healthy';
 const syncLimitMs = 120_000;
@@ -60,15 +59,6 @@ interface Startup {
   onFailedLogs: UpOptions['onFailedLogs'];
 }
 
-export function labRequestOf(spec: LabSpec): LabRequest {
-  return {
-    name: spec.name,
-    topology: spec.stack.topology(spec.edition, spec.settings),
-    platform: platformOf(spec.stack, spec.edition, spec.settings),
-    isTemporary: spec.isTemporary,
-  };
-}
-
 /**
  * Returns a healthy lab, in the quickest way: attaches to the running lab if nothing has changed it,
  * otherwise restores its snapshot, otherwise provisions it. The caller holds the lab's lock.
@@ -91,7 +81,9 @@ export async function bringUp(
     seconds: (hostClock.nowMs() - startedMs) / 1000,
   });
   const stored = fresh ? undefined : await readLabJson(directory);
-  if (stored !== undefined && sameLab(stored, spec)) {
+  if (stored !== undefined && isFromOlderVersion(stored))
+    progress.note('an older version of lab built this cluster; provisioning it again');
+  else if (stored !== undefined && sameLab(stored, spec)) {
     const mayAttach = !pristine && !isDirty(directory);
     const running = mayAttach ? await provider.attach(labRequestOf(spec), signal) : undefined;
     if (running !== undefined) {
@@ -129,30 +121,20 @@ async function restore(
 ): Promise<{ lab: Lab; health: Health } | undefined> {
   const { spec, progress, signal } = startup;
   const directory = labDirectory(spec.home, spec.name);
-  // A cluster that an earlier version of lab has frozen was never inspected.
-  const isInspected = readHealthyInspection(directory) !== undefined;
+  if (readHealthyInspection(directory) === undefined) {
+    progress.note(`its ${healthyFile} is missing or out of date`);
+    return undefined;
+  }
   const lab = await tryRestore(spec.provider, labRequestOf(spec), snapshot, progress, signal);
   if (lab === undefined) return undefined;
   await markClean(directory);
   try {
-    const health = await untilHealthy(startup, lab, { thorough: false });
-    if (!isInspected) await inspectHealthy(startup, lab);
-    // In virtual time, a run must start from the snapshot itself, and not from after the inspection.
-    const mustRestoreAgain = !isInspected && lab.accelerator === 'virtual';
-    if (!mustRestoreAgain) return { lab, health };
+    return { lab, health: await untilHealthy(startup, lab, { thorough: false }) };
   } catch (error) {
     const failure = await withLogs(startup, lab, error);
     lab.close();
     throw failure;
   }
-  lab.close();
-  return await restore(startup, snapshot);
-}
-
-async function inspectHealthy({ spec, progress, signal }: Startup, lab: Lab): Promise<void> {
-  await progress.step('inspect the healthy cluster', () =>
-    saveHealthyInspection(labDirectory(spec.home, spec.name), inspectedClusterOf(spec, lab), signal),
-  );
 }
 
 async function provision(startup: Startup, directory: string): Promise<{ lab: Lab; health: Health }> {
@@ -196,7 +178,9 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     const hasSnapshots = spec.provider.capabilities.has('snapshot');
     if (hasSnapshots) await lab.snapshot(healthySnapshot, progress, signal);
     // This comes after the snapshot, so that it has no effect on runs in virtual time.
-    await inspectHealthy(startup, lab);
+    await progress.step('inspect the healthy cluster', () =>
+      saveHealthyInspection(directory, inspectedClusterOf(spec, lab), signal),
+    );
     await writeLabJson(directory, descriptionOf(spec, hasSnapshots ? healthySnapshot : null));
     await rm(failedLogsDirectory(spec.home, spec.name), { recursive: true, force: true });
     await markClean(directory);
@@ -232,21 +216,6 @@ async function removeUnfinished({ spec, progress }: Startup): Promise<void> {
   } catch (error) {
     progress.note(`cannot remove the unfinished lab: ${messageOf(error)}`);
   }
-}
-
-function descriptionOf(spec: LabSpec, snapshot: string | null): LabDescription {
-  return {
-    schema: 1,
-    name: spec.name,
-    stack: spec.stack.name,
-    ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
-    builtFrom: buildHash(spec),
-    edition: spec.edition,
-    provider: spec.provider.name,
-    settings: buildSettingsOf(spec.settings),
-    createdAt: new Date().toISOString(),
-    snapshot,
-  };
 }
 
 function watchStartOf({ stack, settings }: LabSpec, lab: Lab): StartWatch {
@@ -306,27 +275,4 @@ async function untilHealthy(
     );
   const failures = watch === undefined ? lab.broken : Promise.race([lab.broken, watch.rejectsOnLoop]);
   return await progress.step('wait until it is healthy', () => unlessBroken(failures, signal, wait));
-}
-
-/**
- * Returns a hash that changes if an update of `lab`, or an edit of the user's stack, would build a different
- * cluster.
- */
-function buildHash(spec: LabSpec): string {
-  const { topology, platform } = labRequestOf(spec);
-  const secrets = Object.fromEntries(spec.stack.secretNames.map((name) => [name, name]));
-  const { sections } = spec.stack.plan(spec.edition, buildSettingsOf(spec.settings), secrets);
-  const steps = sections.flatMap(({ steps }) => steps.map((step) => ({ ...step, title: '', why: '' })));
-  return shortHash(JSON.stringify([steps, topology, platform]), 64);
-}
-
-function sameLab(stored: LabDescription, spec: LabSpec): boolean {
-  return (
-    stored.stack === spec.stack.name &&
-    stored.ownStack?.plan === spec.ownStack?.plan && // `plan` is a hash.
-    stored.edition === spec.edition &&
-    stored.provider === spec.provider.name &&
-    sameSettings(stored.settings, buildSettingsOf(spec.settings)) &&
-    (stored.builtFrom === undefined || stored.builtFrom === buildHash(spec))
-  );
 }

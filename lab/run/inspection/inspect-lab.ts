@@ -14,7 +14,7 @@ import type { InspectedMachine } from './replies.ts';
 export const healthyFile = 'inspection.json';
 
 const HealthyInspection = z.strictObject({
-  /** Raise this when a question changes, so that frozen clusters are inspected again. */
+  /** Raise this when a question changes, so that frozen clusters are provisioned again. */
   schema: z.literal(2),
   /** The clock of each machine at the time, in seconds since the epoch. */
   clocks: z.record(z.string(), z.number()),
@@ -34,7 +34,7 @@ export interface InspectedCluster {
   clientAddresses: readonly string[];
 }
 
-/** Inspects a cluster that has just been frozen or restored, and keeps the result for all its runs. */
+/** Inspects a cluster that has just been frozen, and keeps the result for all its runs. */
 export async function saveHealthyInspection(
   directory: string,
   cluster: InspectedCluster,
@@ -54,7 +54,7 @@ export async function inspectHealthy(
   return { schema: 2, clocks, inspection };
 }
 
-/** Returns undefined if the cluster was frozen by a version of lab that asked other questions, or none. */
+/** Returns undefined if the file is missing or damaged, or answers other questions. */
 export function readHealthyInspection(directory: string): HealthyInspection | undefined {
   return validJson(HealthyInspection, readOrEmpty(join(directory, healthyFile)));
 }

@@ -25,10 +25,7 @@ interface Claim {
   file: string;
   pid: number;
   startTime: string;
-  /**
-   * Its host, boot and PID namespace. Undefined on systems without PID namespaces, and in claims by older lab
-   * versions.
-   */
+  /** Its host, boot and PID namespace. Undefined on systems without PID namespaces. */
   place: ProcessPlace | undefined;
   /**
    * The socket on which the process listens while it is alive. Checked instead of the pid across containers

@@ -45,7 +45,8 @@ describe('an unfinished lab', () => {
       await writeFile(join(directory, 'machines.json'), '{}');
       const stack = { stack: 'heartbeat-sarge', edition: 'current', provider: 'qemu', settings: {} } as const;
       await writeUnfinishedJson(directory, {
-        schema: 1,
+        schema: 2,
+        builtFrom: 'a',
         name: 'one',
         ...stack,
         createdAt: '',

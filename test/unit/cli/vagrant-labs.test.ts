@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { labRequest } from '../../../lab/cli/labs/request.ts';
 import type { CliContext, GlobalOptions } from '../../../lab/cli/program.ts';
+import { holdLock } from '../../../lab/util/files/file-lock.ts';
+import { waitFor } from '../../../lab/util/time/wait.ts';
 import type { LabDescription } from '../../../lab/run/cluster/lab-folder.ts';
 import { rememberLab, knownVagrantLabs } from '../../../lab/providers/vagrant/all-labs.ts';
 import { writeState } from '../../../lab/providers/vagrant/state.ts';
@@ -72,7 +74,8 @@ const onRig = (work: (rig: Rig) => Promise<void>) => (): Promise<void> =>
           await writeFile(join(directory, 'Vagrantfile'), '');
           await rememberLab({ directory, provider: 'libvirt' });
           const description: LabDescription = {
-            schema: 1,
+            schema: 2,
+            builtFrom: 'a',
             name,
             stack: 'heartbeat-sarge',
             edition: 'current',
@@ -123,6 +126,64 @@ describe('a lab through Vagrant, on the command line', () => {
       const { inherited } = await request([]);
       expect(inherited).to.have.members(['deadtime=7', 'autoFailback=false']);
       expect(await request(inherited)).to.deep.nested.include({ inherited: [], 'spec.settings': settings });
+    }),
+  );
+
+  /** Makes a running lab whose lab.json has version 1. */
+  async function makeOlder(make: Rig['make']): Promise<string> {
+    const directory = await make('one');
+    const description = {
+      schema: 1,
+      name: 'one',
+      stack: 'heartbeat-sarge',
+      edition: 'current',
+      provider: 'libvirt',
+      settings: { deadtime: 7, removedSince: true },
+      createdAt: '2024-05-01T12:00:00.000Z',
+      snapshot: null,
+    };
+    await writeFile(join(directory, 'lab.json'), JSON.stringify(description));
+    return directory;
+  }
+
+  it(
+    'is listed but not used, if an older version of lab has started it',
+    onRig(async ({ make, lab }) => {
+      await makeOlder(make);
+      expect((await lab(['status'])).stdout).to.match(/one +heartbeat-sarge +current +libvirt +running/);
+      const { stderr } = await lab(['ssh', 'nfs01']);
+      expect(stderr)
+        .to.include("lab 'one' was built by an older version of lab")
+        .and.include('hint: provision it again with: lab up heartbeat-sarge --name one');
+    }),
+  );
+
+  it(
+    'keeps the settings that still exist, if an older version of lab has started it',
+    onRig(async ({ make, cwd }) => {
+      await makeOlder(make);
+      const { spec } = await labRequest({ cwd, env: process.env } as CliContext, {} as GlobalOptions, {});
+      expect(spec.settings).to.deep.equal(resolveSettings(heartbeatSarge, 'current', { deadtime: 7 }));
+    }),
+  );
+
+  it(
+    'is stopped with its fencing process, if an older version of lab has started it',
+    onRig(async ({ make, lab, folder }) => {
+      const fencing = join(await makeOlder(make), 'fencing');
+      const config = join(fencing, 'order.json');
+      await mkdir(fencing);
+      await writeFile(config, '{}');
+      // Like that process, hold the lock until its configuration is deleted.
+      const lock = await holdLock(join(fencing, 'lock'), 'fencing');
+      const exited = waitFor(
+        'order.json to be deleted',
+        () => (existsSync(config) ? { done: false, state: 'it exists' } : { done: true, value: true }),
+        { timeoutMs: 20_000, everyMs: 20 },
+      ).finally(() => lock.release());
+      const [{ code, stdout }] = await Promise.all([lab(['down']), exited]);
+      expect([code, stdout]).to.deep.equal([0, 'stopped: one\n']);
+      for (const id of ids) expect(await readFile(join(folder, id), 'utf8')).to.equal('shut off\n');
     }),
   );
 

@@ -19,18 +19,18 @@ export const VirtualHardware = strictShape({
 });
 export type VirtualHardware = z.infer<typeof VirtualHardware>;
 
-export const defaultHardware = { mips: 1000, flushMs: 0.05 } as const;
+/** The same with every value set, as a cluster in virtual time has it. */
+export const ChosenHardware = z.strictObject({ mips: z.literal(speeds), flushMs: z.number() });
+export type ChosenHardware = z.infer<typeof ChosenHardware>;
 
-/**
- * Returns the hardware of an existing cluster. Older versions of lab did not store it, and used these
- * defaults.
- */
-export function storedHardware({ mips = 1000, flushMs = 0 }: VirtualHardware) {
-  return { mips, flushMs };
+export const defaultHardware: ChosenHardware = { mips: 1000, flushMs: 0.05 };
+
+/** Returns the hardware with the values that the user has set. */
+export function withWanted(hardware: ChosenHardware, wanted: VirtualHardware = {}): ChosenHardware {
+  return { mips: wanted.mips ?? hardware.mips, flushMs: wanted.flushMs ?? hardware.flushMs };
 }
 
 /** Returns the hardware as it appears in records. */
-export function hardwareFacts(hardware: VirtualHardware): Record<string, string> {
-  const { mips, flushMs } = storedHardware(hardware);
+export function hardwareFacts({ mips, flushMs }: ChosenHardware): Record<string, string> {
   return { mips: String(mips), flushMs: String(flushMs) };
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { open, rm } from 'node:fs/promises';
-import { parse } from 'node:path';
+import { open, readdir, rm } from 'node:fs/promises';
+import { join, parse } from 'node:path';
 import { fenceAgentPath, fenceDevice, type Fencing } from '../../../machines/fabric/fencing.ts';
 import type { NetworkEvent } from '../../../machines/fabric/network-event.ts';
 import type { Machine } from '../../../machines/machine.ts';
@@ -42,11 +42,13 @@ export async function startFencing(directory: string, config: FenceConfig): Prom
 }
 
 /**
- * Stops the cluster's fencing process, if any, by deleting its configuration file, and waits for it to exit.
+ * Stops the cluster's fencing process, if any, and waits for it to exit. Whichever version of lab started it,
+ * it exits when its configuration is deleted, which is the only JSON file in its folder.
  */
 export async function stopFencing(directory: string): Promise<void> {
-  const { config, lock } = fencingFiles(directory);
-  await rm(config, { force: true });
+  const { folder, lock } = fencingFiles(directory);
+  const files = await readdir(folder).catch(() => []);
+  for (const file of files) if (file.endsWith('.json')) await rm(join(folder, file), { force: true });
   await waitForFenceServer(directory, 'end', async () => (await lockPurpose(lock)) === undefined);
 }
 
@@ -94,7 +96,7 @@ export async function lastFencings(directory: string): Promise<Fencing[]> {
  */
 export async function isFencedOff(directory: string, node: string): Promise<boolean> {
   const events = await readFenceEvents(directory);
-  const last = events.findLast(({ sighting: event }) => event.kind === 'fencing' && event.target === node);
+  const last = events.findLast(({ event }) => event.kind === 'fencing' && event.target === node);
   return last !== undefined && last.result?.state !== 'on';
 }
 
@@ -108,7 +110,7 @@ export async function watchFencing(
   const read = (): Promise<void> =>
     (reading = reading.then(async () => {
       const events = await readFenceEvents(directory);
-      for (const { sighting: event } of events.slice(seen)) report(event);
+      for (const { event } of events.slice(seen)) report(event);
       seen = events.length;
     }));
   const timer = setInterval(() => void read().catch(() => undefined), 100).unref();

@@ -12,17 +12,14 @@ export function fencingFiles(directory: string) {
   const folder = join(directory, 'fencing');
   return {
     folder,
-    config: join(folder, 'order.json'), // The old name stays, because running clusters use it.
+    config: join(folder, 'config.json'),
     lock: join(folder, 'lock'),
     events: join(folder, 'events.jsonl'),
     log: join(folder, 'fencing.log'),
   };
 }
 
-/**
- * The content of order.json, which configures the fencing process. The process exits when order.json is
- * removed.
- */
+/** The content of config.json, which configures the fencing process. The process exits when it is removed. */
 export const FenceConfig = z.strictObject({
   provider: z.enum(['virtualbox', 'libvirt']),
   /** The ids of all machines of the cluster. */
@@ -43,11 +40,8 @@ export const FenceConfig = z.strictObject({
 });
 export type FenceConfig = z.infer<typeof FenceConfig>;
 
-/**
- * One line of events.jsonl. `sighting` is the network event; `result` is set if the event reports a completed
- * power action.
- */
-const FenceEvent = z.strictObject({ sighting: networkEventSchema, result: fencingSchema.optional() });
+/** One line of events.jsonl. `result` is set if the event reports a completed power action. */
+const FenceEvent = z.strictObject({ event: networkEventSchema, result: fencingSchema.optional() });
 export type FenceEvent = z.infer<typeof FenceEvent>;
 
 /** Returns the events since the fencing process started, ignoring an incomplete last line. */

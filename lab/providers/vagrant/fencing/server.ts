@@ -83,7 +83,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
   );
   queue.watch((networkEvent) => {
     const result = queue.fencings().find(({ node }) => node === networkEvent.target);
-    record({ sighting: networkEvent, ...(networkEvent.outcome === 'done' && { result }) });
+    record({ event: networkEvent, ...(networkEvent.outcome === 'done' && { result }) });
   });
 
   const serveOnce = async (each: Server): Promise<void> => {

@@ -82,7 +82,7 @@ sub rules {
   return grep { $_ } map { load($_, $folder) } sort grep { /^r[0-9a-f]+$/ } readdir $all;
 }
 
-# A NIC is given as `eth1:ens18`, with the provider's name and that of the guest. Rules of earlier releases have only the first.
+# A NIC is given as `eth1:ens18`, with the provider's name and that of the guest.
 sub nics { return split /,/, $_[0]{nics} }
 sub label { return $_[0] =~ s/:.*//r }
 sub card { return $_[0] =~ s/.*://r }

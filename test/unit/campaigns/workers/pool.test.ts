@@ -107,14 +107,19 @@ describe('a pool of workers', () => {
 describe('the folders of workers', () => {
   it('share the frozen files of a cluster, and nothing of its running machines', () =>
     inFolder(async (folder) => {
-      const frozen = ['lab.json', 'machines.json', 'snapshots/healthy/sv01.memory'];
+      const frozen = ['lab.json', 'machines.json', 'inspection.json', 'snapshots/healthy/sv01.memory'];
       for (const file of [...frozen, 'dirty', 'nodes/sv01/disk.qcow2']) {
         mkdirSync(dirname(join(folder, 'a/one', file)), { recursive: true });
         writeFileSync(join(folder, 'a/one', file), file);
       }
       await copyFrozen('one', join(folder, 'a'), join(folder, 'b'));
-      expect(readdirSync(join(folder, 'b/one'))).to.have.members(['lab.json', 'machines.json', 'snapshots']);
-      expect(frozen.map((file) => statSync(join(folder, 'b/one', file)).nlink)).to.deep.equal([2, 2, 2]);
+      expect(readdirSync(join(folder, 'b/one'))).to.have.members([
+        'lab.json',
+        'machines.json',
+        'inspection.json',
+        'snapshots',
+      ]);
+      expect(frozen.map((file) => statSync(join(folder, 'b/one', file)).nlink)).to.deep.equal([2, 2, 2, 2]);
       expect(await failureOf(copyFrozen('other', folder, folder))).to.be.instanceOf(HostError);
     }));
 

@@ -63,7 +63,8 @@ describe('a host that is not ready', () => {
         const directory = labDirectory(labsHome(folder), name);
         await mkdir(directory, { recursive: true });
         await writeLabJson(directory, {
-          schema: 1,
+          schema: 2,
+          builtFrom: 'a',
           name,
           stack: name,
           edition: 'current',

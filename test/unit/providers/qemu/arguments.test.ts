@@ -156,7 +156,8 @@ describe('the command line of a machine', () => {
   });
 
   it('has no cmpxchg16b in virtual time, where QEMU 7.2 can crash a kernel with it', () => {
-    const args = qemuArguments(spec({ accelerator: { name: 'tcg', threads: 'single', gateVersion: 1 } }));
+    const accelerator = { name: 'tcg', threads: 'single', gateVersion: 1, mips: 1000, flushMs: 0 } as const;
+    const args = qemuArguments(spec({ accelerator }));
     expect(valuesOf(args, '-cpu')).to.deep.equal(['qemu64,-cx16,+rdrand']);
   });
 
@@ -167,7 +168,7 @@ describe('the command line of a machine', () => {
   });
 
   for (const { hardware, icount, flush } of [
-    { hardware: {}, icount: 'shift=0,', flush: 'flush-ns=0,' },
+    { hardware: { mips: 1000, flushMs: 0 }, icount: 'shift=0,', flush: 'flush-ns=0,' },
     { hardware: { mips: 1000, flushMs: 0.05 }, icount: 'shift=0,', flush: 'flush-ns=50000,' },
     { hardware: { mips: 125, flushMs: 10 }, icount: 'shift=3,', flush: 'flush-ns=10000000,' },
   ] as const)

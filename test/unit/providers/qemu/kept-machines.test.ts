@@ -61,12 +61,6 @@ describe('the kept machines of a lab', () => {
     expect(await kept(inVirtualTime, wanted, true)).to.deep.equal({ ...inVirtualTime, flushMs: 10 });
   });
 
-  it('of an earlier release had 1000 million instructions per second, and flushes without a length', async () => {
-    const earlier = { name: 'tcg', threads: 'single', gateVersion: 1 } as const;
-    expect(await kept(earlier, { virtualTime: { mips: 1000, flushMs: 0 } }, false)).not.to.equal(undefined);
-    expect(await kept(earlier, { virtualTime: { mips: 500 } }, true)).to.equal(undefined);
-  });
-
   it('do not care about virtual time if they have none', async () => {
     const real = { name: 'tcg', threads: 'multi' } as const;
     expect(await kept(real, { virtualTime: { mips: 125, flushMs: 9 } }, false)).to.deep.equal(real);

@@ -281,7 +281,7 @@ describe('a lab on machines that Vagrant made', () => {
       action: 'off',
       outcome: 'asked',
     };
-    await appendFile(files.events, `${JSON.stringify({ sighting: asked })}\n`);
+    await appendFile(files.events, `${JSON.stringify({ event: asked })}\n`);
     const fake = fakeHypervisor();
     fake.states.set('id-nfs02', 'off');
     const lock = await holdLock(files.lock, 'fencing');

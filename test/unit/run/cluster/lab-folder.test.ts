@@ -18,7 +18,8 @@ import { HostError } from '../../../../lab/util/errors.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
 const description = (name: string): LabDescription => ({
-  schema: 1,
+  schema: 2,
+  builtFrom: 'a',
   name,
   stack: 'heartbeat-sarge',
   edition: 'current',
@@ -73,7 +74,7 @@ describe('the labs of a folder', () => {
 
   const damaged: [string, unknown][] = [
     ['no JSON', '{'],
-    ['a newer schema', { ...description('one'), schema: 2 }],
+    ['a newer schema', { ...description('one'), schema: 3 }],
     ['an unknown key', { ...description('one'), extra: true }],
     ['the name of another folder', description('two')],
     ['a name that leaves the folder', description('../one')],

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { tryRestore } from '../../../../lab/run/cluster/restore.ts';
-import { labRequestOf } from '../../../../lab/run/cluster/up.ts';
+import { labRequestOf } from '../../../../lab/run/cluster/description.ts';
 import { HostError, InfrastructureError, TimeoutError } from '../../../../lab/util/errors.ts';
 import { silent } from '../../../../lab/util/progress.ts';
 import { failureOf } from '../../../fakes/failure.ts';

@@ -14,6 +14,9 @@ import {
 } from '../../../../lab/run/cluster/lab-folder.ts';
 import type { Provider } from '../../../../lab/provider.ts';
 import { down, up, attach } from '../../../../lab/run/cluster/life-cycle.ts';
+import { inspectedClusterOf } from '../../../../lab/run/cluster/cluster-facts.ts';
+import { descriptionOf } from '../../../../lab/run/cluster/description.ts';
+import { saveHealthyInspection } from '../../../../lab/run/inspection/inspect-lab.ts';
 import { bringUp } from '../../../../lab/run/cluster/up.ts';
 import type { Stack } from '../../../../lab/stack.ts';
 import { pause } from '../../../../lab/util/time/wait.ts';
@@ -36,17 +39,9 @@ describe('bringing a lab up', () => {
     const controller = new AbortController();
     const progress = heardProgress();
     await withLock(directory, 'test', async () => {
-      if (parts.known !== false)
-        await writeLabJson(directory, {
-          schema: 1,
-          name: spec.name,
-          stack: spec.stack.name,
-          edition: 'current',
-          provider: 'qemu',
-          settings: { deadtime: 10 },
-          createdAt: '2024-05-01T12:00:00.000Z',
-          snapshot: 'healthy',
-        });
+      if (parts.known === false) return;
+      await writeLabJson(directory, descriptionOf(spec, 'healthy'));
+      await saveHealthyInspection(directory, inspectedClusterOf(spec, fakeLab().lab), controller.signal);
     });
     return {
       fake,
@@ -139,6 +134,41 @@ describe('bringing a lab up', () => {
     expect(await upWith('true', 'b')).to.equal('attached');
     expect(await upWith('true', 'a', { load: 'files' })).to.equal('attached');
     expect(await upWith('sync', 'a')).to.equal('provisioned');
+  });
+
+  for (const [what, hashOf] of [
+    ['without a hash', () => ({})],
+    ['with the hash of today', (today: object) => today],
+  ] as const)
+    it(`provisions it again, and says so once, if its lab.json has version 1, ${what}`, async () => {
+      const provider = { attach: () => Promise.resolve(lab()), restore: () => Promise.resolve(lab()) };
+      const { up, asked, directory, progress, spec } = await rig({ provider });
+      const description = {
+        ...hashOf(descriptionOf(spec, 'healthy')),
+        schema: 1,
+        name: spec.name,
+        stack: spec.stack.name,
+        edition: 'current',
+        provider: 'qemu',
+        settings: { deadtime: 10 },
+        createdAt: '2024-05-01T12:00:00.000Z',
+        snapshot: 'healthy',
+      };
+      await writeFile(join(directory, 'lab.json'), JSON.stringify(description));
+      expect((await up()).how).to.equal('provisioned');
+      expect(asked).to.deep.equal(['destroy', 'up']);
+      expect((await up()).how).to.equal('attached');
+      expect(progress.notes).to.deep.equal([
+        'an older version of lab built this cluster; provisioning it again',
+      ]);
+    });
+
+  it('provisions it again if the inspection of the healthy cluster is damaged', async () => {
+    const { up, directory, progress } = await rig({ provider: { restore: () => Promise.resolve(lab()) } });
+    await writeFile(join(directory, 'inspection.json'), '');
+    expect((await up({ pristine: true })).how).to.equal('provisioned');
+    expect(progress.notes).to.include('its inspection.json is missing or out of date');
+    expect((await up({ pristine: true })).how).to.equal('restored');
   });
 
   it('restores it once more when a machine dies meanwhile', async () => {

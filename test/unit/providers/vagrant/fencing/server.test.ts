@@ -76,7 +76,7 @@ describe('the fencing process of Vagrant', () => {
     await connected('nfs02');
     expect(await ask('nfs02', 'list')).to.equal('nfs02: id ok nfs01 nfs02');
     expect([fake.done, answers[0], answers.length]).to.deep.equal([['reset nfs02'], 'nfs01: id ok on', 2]);
-    expect(events.map(({ sighting }) => sighting)).to.have.nested.property('[0].outcome', 'asked');
+    expect(events.map(({ event }) => event)).to.have.nested.property('[0].outcome', 'asked');
     expect(events[1]?.result).to.include({ by: 'nfs01', node: 'nfs02', action: 'reboot', state: 'on' });
   });
 
@@ -103,7 +103,7 @@ describe('the fencing process of Vagrant', () => {
   it('reports no success if the hypervisor refuses', async () => {
     fake.hypervisor.reset = () => Promise.reject(new Error('the machine is locked'));
     expect(await ask('nfs01', 'reboot nfs02')).to.equal('nfs01: id error the machine is locked');
-    expect(events.at(-1)).to.have.nested.property('sighting.outcome', 'failed');
+    expect(events.at(-1)).to.have.nested.property('event.outcome', 'failed');
     expect(events.at(-1)).to.not.have.property('result');
   });
 

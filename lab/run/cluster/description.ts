@@ -1,0 +1,54 @@
+import type { LabRequest } from '../../provider.ts';
+import { sameSettings } from '../../results/nights/night.ts';
+import { buildSettingsOf, platformOf } from '../../stack/application-settings.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
+import { labSchema, type LabDescription } from './lab-folder.ts';
+import type { LabSpec } from './spec.ts';
+
+export function labRequestOf(spec: LabSpec): LabRequest {
+  return {
+    name: spec.name,
+    topology: spec.stack.topology(spec.edition, spec.settings),
+    platform: platformOf(spec.stack, spec.edition, spec.settings),
+    isTemporary: spec.isTemporary,
+  };
+}
+
+export function descriptionOf(spec: LabSpec, snapshot: string | null): LabDescription {
+  return {
+    schema: labSchema,
+    name: spec.name,
+    stack: spec.stack.name,
+    ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
+    builtFrom: buildHash(spec),
+    edition: spec.edition,
+    provider: spec.provider.name,
+    settings: buildSettingsOf(spec.settings),
+    createdAt: new Date().toISOString(),
+    snapshot,
+  };
+}
+
+/**
+ * Returns a hash that changes if an update of `lab`, or an edit of the user's stack, would build a different
+ * cluster.
+ */
+function buildHash(spec: LabSpec): string {
+  const { topology, platform } = labRequestOf(spec);
+  const secrets = Object.fromEntries(spec.stack.secretNames.map((name) => [name, name]));
+  const { sections } = spec.stack.plan(spec.edition, buildSettingsOf(spec.settings), secrets);
+  const steps = sections.flatMap(({ steps }) => steps.map((step) => ({ ...step, title: '', why: '' })));
+  return shortHash(JSON.stringify([steps, topology, platform]), 64);
+}
+
+export function sameLab(stored: LabDescription, spec: LabSpec): boolean {
+  return (
+    stored.stack === spec.stack.name &&
+    stored.ownStack?.plan === spec.ownStack?.plan && // `plan` is a hash.
+    stored.edition === spec.edition &&
+    stored.provider === spec.provider.name &&
+    sameSettings(stored.settings, buildSettingsOf(spec.settings)) &&
+    'builtFrom' in stored &&
+    stored.builtFrom === buildHash(spec)
+  );
+}
