@@ -22,23 +22,16 @@ import type { Client } from './client.ts';
 import { heartbeatManager } from './heartbeat/manager.ts';
 import { NoTwinError, type Input } from './input.ts';
 import { keepalivedManager } from './keepalived/manager.ts';
-import { layoutOf, mountPointsOf, layoutFor, type Layout } from './layout.ts';
+import { layoutOf, layoutFor, type Layout } from './layout.ts';
 import { topologyOf, clientsOf } from './machines.ts';
 import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
 import { systems, type System } from './system.ts';
 import { reportUnusedOptions } from './unused-options.ts';
 import { keepsNoData } from './helpers.ts';
-import { iscsiClientSetup } from './services/iscsi.ts';
-import { nfsClientSetup } from './services/nfs.ts';
-import {
-  recordClientSetup,
-  standInClientSetup,
-  connectionClientSetup,
-  databaseClientSetup,
-} from './services/request-clients.ts';
-import { sambaClientSetup } from './services/samba.ts';
+import { recordClientSetup, standInClientSetup, connectionClientSetup } from './services/request-clients.ts';
 import type { ClientSetup } from './services/service.ts';
+import { twinServices } from './services/twin-services.ts';
 
 /** The parts of a twin that do not depend on its settings. */
 export interface Design extends Layout {
@@ -81,7 +74,7 @@ export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Inp
       `no file defines the cluster's resources (expected haresources, keepalived.conf, or the configuration of Pacemaker); lab found only these files: ${sources.map(({ file }) => file).join(', ')}`,
       collectHint,
     );
-  const base = { configuration, options, mainFile, addCaveat };
+  const base = { configuration, options, mainFile, addCaveat, knownServices: twinServices };
   const input = { ...base, system: systemFor(base) };
   addSystemCaveats(input);
   const layout = layoutOf(cluster, input);
@@ -123,22 +116,10 @@ function usedServices(layout: Layout): [TestedService, ...TestedService[]] {
 
 function clientSetupOf(layout: Layout, clients: Client[]): ClientSetup {
   const { protocol, resource } = layout.serviceType;
-  if (protocol === 'nfs') return nfsClientSetup(layout, clients);
-  if (protocol === 'iscsi') return iscsiClientSetup(layout, clients);
-  if (resource !== undefined && (protocol === 'mariadb' || protocol === 'postgresql'))
-    return databaseClientSetup(layout, clients, resource);
-  const [folder] = mountPointsOf(layout);
-  const canUpload = folder !== undefined && layout.options.port === undefined;
-  if (protocol === 'connect' || (protocol === 'http' && !canUpload))
-    return connectionClientSetup(layout, clients, protocol === 'http');
-  if (protocol === 'records' && keepsNoData(layout.configuration)) return standInClientSetup(layout, clients);
-  if (folder === undefined)
-    throw new NoTwinError(
-      layout.address.at,
-      `no file system moves with the address; the resources that do are: ${layout.group.map(({ type }) => type).join(', ')}`,
-      'include the resource or script that mounts it in your files; if the service needs no file system, include its script or unit, and set twin.port in lab.yaml',
-    );
-  return (protocol === 'smb' ? sambaClientSetup : recordClientSetup)(layout, clients, folder);
+  const service = twinServices.find((each) => each.protocol === protocol);
+  if (service !== undefined && resource !== undefined) return service.clientSetup(layout, clients, resource);
+  if (protocol !== 'records') return connectionClientSetup(layout, clients, protocol === 'http');
+  return (keepsNoData(layout.configuration) ? standInClientSetup : recordClientSetup)(layout, clients);
 }
 
 /** Chooses Debian 12, unless the user's files need newer software or come from Pacemaker 3. */

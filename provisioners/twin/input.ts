@@ -3,12 +3,15 @@ import { placeText, type Place } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import type { System } from './system.ts';
+import type { KnownService } from './services/known-service.ts';
 
 export interface Input {
   /** The configuration of the first server. */
   configuration: Configuration;
   options: TwinOptions;
   system: System;
+  /** The table `twinServices`. It is passed in, because its functions depend on the layout. */
+  knownServices: readonly KnownService[];
   /** The file and line to cite in messages that concern no particular line. */
   mainFile: Place;
   /**

@@ -21,6 +21,7 @@ import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { replicaReader } from '../model/replicas.ts';
 import type { Records } from './services/service.ts';
 import { drbdDefaultResyncMib } from '../../lab/software/drbd/timers.ts';
+import { programOf } from './services/known-service.ts';
 
 export function modelOf(design: Design, settings: Settings): ClusterModel {
   const { manager, storage } = design;
@@ -132,32 +133,21 @@ const phaseOfKind: Partial<Record<ResourceKind, PhaseName>> = {
   drbd: 'promote',
   volumes: 'mount',
   filesystem: 'mount',
-  nfs: 'serve',
-  samba: 'serve',
-  apache: 'serve',
-  nginx: 'serve',
-  target: 'serve',
-  export: 'export',
-  lun: 'lun',
-  mariadb: 'database',
-  postgresql: 'database',
 };
 
 /**
  * Returns the startup phases. Each ends once its last resource has started. Unmapped resources count towards
  * the next phase.
  */
-function startsOf(
-  { group, address, serviceType }: Layout,
-  manager: ManagerDesign,
-  on: string,
-): PhaseMarker[] {
+function startsOf(layout: Layout, manager: ManagerDesign, on: string): PhaseMarker[] {
+  const { group, address, serviceType } = layout;
   const nameOf = (resource: Resource): PhaseName | undefined => {
     if (resource === address) return 'address';
     if (serviceType.protocol === 'records' && resource === serviceType.resource) return 'serve';
     if (kindOf(resource) === 'portblock')
       return valueOf(resource.params, 'action') === 'unblock' ? 'unblock' : undefined;
-    return kindOf(resource) === 'other' ? 'other-resources' : phaseOfKind[kindOf(resource)];
+    if (kindOf(resource) === 'other') return 'other-resources';
+    return programOf(layout, resource)?.phase ?? phaseOfKind[kindOf(resource)];
   };
   return group.flatMap((resource) => {
     const name = nameOf(resource);

@@ -9,7 +9,8 @@ import { words } from '../../lab/own-cluster/audit/known-options.ts';
 import { file, run } from '../parts/guest/steps.ts';
 import type { Input } from './input.ts';
 import type { Layout } from './layout.ts';
-import { isSelfContained, serviceUnits } from './real-agents.ts';
+import { isSelfContained } from './real-agents.ts';
+import { programOf } from './services/known-service.ts';
 
 /**
  * Returns the unit of the daemon that stands in for the user's application. It stores the clients' records.
@@ -19,12 +20,12 @@ export function testDaemonUnit(serviceNumber: number): string {
 }
 
 /** Returns the systemd unit that implements a resource in the twin, if there is one. */
-export function unitOf({ services }: Layout, resource: Resource): string | undefined {
-  const replaced = services.find(
+export function unitOf(layout: Layout, resource: Resource): string | undefined {
+  const replaced = layout.services.find(
     ({ serviceType }) => serviceType.protocol === 'records' && serviceType.resource === resource,
   );
   return replaced === undefined
-    ? serviceUnits[kindOf(resource)]
+    ? programOf(layout, resource)?.unit
     : testDaemonUnit(replaced.serviceType.number);
 }
 

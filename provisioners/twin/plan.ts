@@ -12,12 +12,10 @@ import { mountPointsOf } from './layout.ts';
 import { machinesSection } from './machines.ts';
 import { clusterLog } from './manager.ts';
 import { ownScriptSteps } from './own-scripts.ts';
-import { prepareDatabases } from './services/database-servers.ts';
-import { prepareIscsi } from './services/iscsi.ts';
 import { ensureTargetsServe } from './services/iscsi-targets.ts';
-import { prepareNfs } from './services/nfs.ts';
 import { storageSection } from './storage-steps.ts';
 import { minorsOf, drbdResourcesFor } from './storage.ts';
+import { twinServices } from './services/twin-services.ts';
 
 export function sectionsOf(design: Design, settings: Settings, secrets: Secrets): PlanSection[] {
   const { nodes, networks, testedServices, manager, topology } = design;
@@ -27,9 +25,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
   const hasAgentBugs = !correctsAgents(settings) && !hasOwnPackages;
   for (const { layout } of testedServices) ensureTargetsServe(layout, settings, hasAgentBugs);
   const prepared = [
-    prepareNfs(design, settings),
-    prepareIscsi(design),
-    ...prepareDatabases(design),
+    ...twinServices.flatMap((service) => service.prepare?.(design, settings) ?? []),
     ...testedServices.flatMap((each) => each.clientSetup.preparation ?? []),
   ];
   const tickleFolders = resourcesOf(design.configuration, 'portblock').flatMap((resource) => {

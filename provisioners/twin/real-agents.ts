@@ -1,9 +1,8 @@
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
-import type { ResourceKind } from '../../lab/own-cluster/resources.ts';
 
 /**
- * What twins run for real. Everything else gets a stand-in, or is refused. `npm run test:twins` starts each
- * entry, and a unit test fails if its clusters lack one.
+ * What twins run for real, beside the services in services/twin-services.ts. Everything else gets a stand-in,
+ * or is refused. `npm run test:twins` starts each entry, and a unit test fails if its clusters lack one.
  */
 
 /** Agents and units that need nothing outside of the twin. They run with all of the user's parameters. */
@@ -12,14 +11,12 @@ export const selfContained = {
   units: ['nfs-mountd', 'nfs-idmapd', 'rpcbind', 'rpc-statd'],
 };
 
-/** The agents of Pacemaker for the kinds of resources that lab knows. */
+/** The agents of Pacemaker for disks and networks. */
 export const ocfAgents = [
   'ocf:linbit:drbd',
   'ocf:pacemaker:ping',
   ...['IPaddr', 'IPaddr2', 'portblock'].map(fromHeartbeat),
   ...['LVM', 'LVM-activate', 'Filesystem'].map(fromHeartbeat),
-  ...['nfsserver', 'exportfs', 'iSCSITarget', 'iSCSILogicalUnit'].map(fromHeartbeat),
-  ...['apache', 'nginx', 'mysql', 'pgsql'].map(fromHeartbeat),
 ];
 
 function fromHeartbeat(type: string): string {
@@ -37,20 +34,6 @@ export const heartbeatScripts = [
   ...['IPaddr', 'IPaddr2', 'IPsrcaddr', 'SendArp', 'portblock'],
   ...['drbddisk', 'LVM', 'Filesystem', 'Delay'],
 ];
-
-/**
- * The systemd unit for each kind of service, with any cluster manager. The user's distribution may name it
- * differently.
- */
-export const serviceUnits: Partial<Record<ResourceKind, string>> = {
-  nfs: 'nfs-server',
-  samba: 'smbd',
-  apache: 'apache2',
-  nginx: 'nginx',
-  mariadb: 'mariadb',
-  postgresql: 'lab-postgresql',
-  target: 'tgt',
-};
 
 /** The values of `fstype`. `none` is a bind mount. */
 export const fileSystemTypes = ['ext2', 'ext3', 'ext4', 'xfs', 'none'];

@@ -1,5 +1,5 @@
 /**
- * The clusters in test/fixtures/clusters that together run everything in provisioners/twin/real-agents.ts.
+ * The clusters in test/fixtures/clusters that together run every real agent and service of a twin.
  * They are not models for a real cluster. Each has at most one web server and one iSCSI target, because these
  * share a port.
  */

@@ -21,6 +21,7 @@ import type { Layout } from '../layout.ts';
 import { unitOf, reportIfReplaced, runsUnchanged } from '../own-scripts.ts';
 import { heartbeatScripts } from '../real-agents.ts';
 import { haCfOf } from './ha-cf.ts';
+import { programOf } from '../services/known-service.ts';
 
 const program = (name: string, values?: Record<string, string>): string =>
   guestProgram(new URL(name, import.meta.url), values);
@@ -80,7 +81,7 @@ function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
       );
     const script = (text: string): PlanStep =>
       file(layout.nodes, `/etc/ha.d/resource.d/${type}`, text, { mode: 0o755 });
-    const hasInitScript = ['nfs-kernel-server', 'apache2', 'nginx', 'mariadb', 'tgt'].includes(type);
+    const hasInitScript = programOf(layout, resource)?.initScript === type;
     if ((hasInitScript && !correctsAgents(settings)) || !reportIfReplaced(layout, resource)) return [];
     if (unit === undefined) return script(program('idle-resource.sh'));
     return script(kindOf(resource) === 'nfs' ? nfsResourceScript() : program('unit-resource.sh', { unit }));

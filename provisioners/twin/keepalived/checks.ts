@@ -1,13 +1,14 @@
 import { basename } from 'node:path/posix';
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import type { Keepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
-import { kindOf, resourcesOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { optionOf, statementsOf, type Option, type Place } from '../../../lab/own-cluster/source.ts';
 import { keepsNoData } from '../helpers.ts';
 import type { Layout } from '../layout.ts';
 import { runsUnchanged, unitOf } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { probesIn, type Probe } from './probes.ts';
+import { programOf } from '../services/known-service.ts';
 
 /** A line of keepalived.conf whose check would always fail in the twin, and so change the priorities. */
 export interface ReplacedCheck {
@@ -20,27 +21,6 @@ export interface ReplacedCheck {
 
 /** Units and processes that every server of a twin runs. */
 const alwaysRunning = ['keepalived', 'ssh', 'sshd', 'rsyslog', 'rsyslogd', 'chrony', 'chronyd', 'systemd'];
-
-/** The processes and further units that Debian runs for each kind of service. */
-const partsOfService: Partial<Record<ResourceKind, string[]>> = {
-  nfs: ['nfsd', 'rpc.mountd', 'rpc.statd', 'rpcbind', 'nfs-kernel-server', 'nfs-mountd'],
-  samba: ['smbd'],
-  apache: ['apache2'],
-  nginx: ['nginx'],
-  mariadb: ['mariadbd', 'mariadb'],
-  postgresql: ['postgres'],
-  target: ['tgtd'],
-};
-
-const portsOfService: Partial<Record<ResourceKind, string[]>> = {
-  nfs: ['111', '2049'],
-  samba: ['445'],
-  apache: ['80'],
-  nginx: ['80'],
-  mariadb: ['3306'],
-  postgresql: ['5432'],
-  target: ['3260'],
-};
 
 export function replacedChecks(layout: Layout, { configuration: { keepalived } }: Server): ReplacedCheck[] {
   if (keepalived === undefined) return [];
@@ -116,7 +96,7 @@ function isInTwin(layout: Layout, { kind, name }: Probe): boolean {
     case 'host':
       return isOwnHost(layout, name) || networks.pinged.includes(name);
     case 'port':
-      return resourcesOf(configuration).some((each) => portsOfService[kindOf(each)]?.includes(name));
+      return resourcesOf(configuration).some((each) => programOf(layout, each)?.ports?.includes(name));
     case 'unit':
       // A unit that keepalived's scripts start exists at least as a stand-in.
       return runsAsInDebian(layout, name) || resourcesOf(configuration).some(({ type }) => type === name);
@@ -125,8 +105,8 @@ function isInTwin(layout: Layout, { kind, name }: Probe): boolean {
   }
 }
 
-function runsAsInDebian({ configuration }: Layout, name: string): boolean {
-  const parts = resourcesOf(configuration).flatMap((each) => partsOfService[kindOf(each)] ?? []);
+function runsAsInDebian(layout: Layout, name: string): boolean {
+  const parts = resourcesOf(layout.configuration).flatMap((each) => programOf(layout, each)?.processes ?? []);
   return [...alwaysRunning, ...parts].includes(name);
 }
 
@@ -145,8 +125,8 @@ function isOwnHost({ networks }: Layout, name: string): boolean {
 }
 
 /** Returns the service of the cluster that a probe is about, if lab can tell. */
-function serviceBehind({ configuration }: Layout, { kind, name, port }: Probe): Resource | undefined {
-  const services = resourcesOf(configuration).filter(
+function serviceBehind(layout: Layout, { kind, name, port }: Probe): Resource | undefined {
+  const services = resourcesOf(layout.configuration).filter(
     (each) => !['address', 'drbd', 'filesystem'].includes(kindOf(each)),
   );
   // The same service has other names on other systems, e.g. httpd for apache2.
@@ -154,7 +134,7 @@ function serviceBehind({ configuration }: Layout, { kind, name, port }: Probe): 
     service.type === name ||
     (kindOf(service) !== 'other' && kindOf(service) === kindOf({ ...service, type: name }));
   const hasPort = (service: Resource): boolean =>
-    portsOfService[kindOf(service)]?.includes(port ?? '') === true;
+    programOf(layout, service)?.ports?.includes(port ?? '') === true;
   return services.find((service) =>
     kind === 'process' || kind === 'unit' ? isNamed(service) : hasPort(service),
   );

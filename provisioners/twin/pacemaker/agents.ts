@@ -12,18 +12,10 @@ import { implementationOf } from '../services/iscsi-implementation.ts';
 import { sbdDisks } from '../shared-disks.ts';
 import { kdumpSeconds, powerSwitchParams } from './fence-devices.ts';
 import { pairsOf, removePairs, setPairs } from './pairs.ts';
+import { programOf } from '../services/known-service.ts';
 
-/** Parameters that the twin removes, because they refer to paths or accounts on the user's system. */
-const siteSpecificParams: Partial<Record<ResourceKind, RegExp>> = {
-  apache: /^(?:configfile|httpd|envfiles|statusurl|test\w+|client|port)$/,
-  nginx: /^(?:configfile|httpd|status10\w+|test\w+|port)$/,
-  mariadb: /^(?:binary|client_binary|config|log|pid|socket|user|group|test_\w+)$/,
-  postgresql: /^(?:pgctl|psql|pglibs|config|logfile|socketdir|pgdba|pgdb|monitor_\w+)$/,
-  nfs: /^nfs_init_script$/,
-  drbd: /^(?:drbdconf|require_drbd_module_version\w*)$/,
-  target: /^(?:allowed_initiators|incoming_\w+)$/,
-  lun: /^allowed_initiators$/,
-};
+/** Parameters of DRBD's agent that the twin removes, because they refer to the user's system. */
+const siteSpecificDrbdParams = /^(?:drbdconf|require_drbd_module_version\w*)$/;
 
 const standardAgents: Partial<Record<ResourceKind, string>> = {
   drbd: 'ocf:linbit:drbd',
@@ -73,7 +65,7 @@ function adapt(layout: Layout, resource: Resource, primitive: Element): Adaptati
   const isCloudAddress = kind === 'address' && !resource.type.startsWith('IPaddr');
   if (isCloudAddress && resource === layout.address) return usePlainAddress(layout, resource, primitive);
   const ocfAgent = standardAgents[kind] ?? `ocf:heartbeat:${resource.type}`;
-  const hasOcfAgent = ocfAgents.includes(ocfAgent);
+  const hasOcfAgent = ocfAgents.includes(ocfAgent) || ocfAgent === programOf(layout, resource)?.ocfAgent;
   const unit = unitOf(layout, resource);
   if (unit !== undefined && !(hasOcfAgent && resource.agent.startsWith('ocf:')))
     return useUnit(resource, primitive, unit);
@@ -162,7 +154,8 @@ function useOcfAgent(layout: Layout, resource: Resource, primitive: Element, age
     );
   const given = pairsOf(primitive);
   const notes = replaceAgent(resource, primitive, agent);
-  removePairs(primitive, (name) => siteSpecificParams[kind]?.test(name) === true);
+  const removed = kind === 'drbd' ? siteSpecificDrbdParams : programOf(layout, resource)?.siteSpecificParams;
+  removePairs(primitive, (name) => removed?.test(name) === true);
   if (kind === 'target' || kind === 'lun') {
     notes.push(...adaptIscsi(layout, resource, primitive, given));
     return {

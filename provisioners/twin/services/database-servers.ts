@@ -46,23 +46,17 @@ export function dataFolderOf({ configuration, storage, addCaveat }: Layout, reso
   return folder;
 }
 
-export function prepareDatabases(layout: Layout): Preparation[] {
-  return (['mariadb', 'postgresql'] as const).flatMap((kind) => {
-    const [resource, second] = resourcesOf(layout.configuration, kind);
-    if (second !== undefined)
-      throw new NoTwinError(
-        second.at,
-        `${second.id} is a second ${kind}`,
-        'remove it in a copy of the files',
-      );
-    if (resource === undefined) return [];
-    layout.addCaveat(
-      resource.at,
-      `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit, unless the parameters of the resource turn that off. A large database takes longer to recover.`,
-    );
-    const prepare = kind === 'mariadb' ? mariadb : postgresql;
-    return prepare(layout, dataFolderOf(layout, resource), databasePort(resource));
-  });
+export function prepareDatabase(layout: Layout, kind: 'mariadb' | 'postgresql'): Preparation | undefined {
+  const [resource, second] = resourcesOf(layout.configuration, kind);
+  if (second !== undefined)
+    throw new NoTwinError(second.at, `${second.id} is a second ${kind}`, 'remove it in a copy of the files');
+  if (resource === undefined) return undefined;
+  layout.addCaveat(
+    resource.at,
+    `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit, unless the parameters of the resource turn that off. A large database takes longer to recover.`,
+  );
+  const prepare = kind === 'mariadb' ? mariadb : postgresql;
+  return prepare(layout, dataFolderOf(layout, resource), databasePort(resource));
 }
 
 function mariadb({ nodes }: Layout, folder: string, port: number): Preparation {

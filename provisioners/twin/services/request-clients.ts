@@ -5,7 +5,7 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import { allEditions, wholeSeconds } from '../../parts/guest/setting-values.ts';
 import { wait, file, run } from '../../parts/guest/steps.ts';
 import { clientsWithTimeout, webClients } from '../../parts/web/web-clients.ts';
-import type { Layout } from '../layout.ts';
+import { mountPointsOf, type Layout } from '../layout.ts';
 import type { Client } from '../client.ts';
 import { databasePort, dataFolderOf, postgresPrograms } from './database-servers.ts';
 import { clientsCanUse, printEach, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
@@ -13,6 +13,7 @@ import { posix } from 'node:path';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { testDaemonUnit } from '../own-scripts.ts';
+import { firstMountPoint } from './mount-point.ts';
 
 const timeout = 'client.timeout';
 
@@ -103,19 +104,25 @@ export function connectionClientSetup(
   };
 }
 
+/** Clients upload through a web server if it has a file system. Otherwise they only request a page. */
+export function webClientSetup(layout: Layout, clients: Client[]): ClientSetup {
+  const canUpload = mountPointsOf(layout).length > 0 && layout.options.port === undefined;
+  return canUpload ? recordClientSetup(layout, clients) : connectionClientSetup(layout, clients, true);
+}
+
 const firstPort = 7070;
 const program = '/usr/local/lib/lab/record-server.pl';
 
 /**
- * Clients upload their writes (records) to lab's test server, which stores them below `mountPoint`. The test
- * server either replaces an unknown service or runs behind the user's web server.
+ * Clients upload their writes (records) to lab's test server, which stores them on the service's disk. The
+ * test server either replaces an unknown service or runs behind the user's web server.
  */
-export function recordClientSetup(layout: Layout, clients: Client[], mountPoint: string): ClientSetup {
+export function recordClientSetup(layout: Layout, clients: Client[]): ClientSetup {
   const { serviceType, networks, address, addCaveat } = layout;
   const { protocol, resource, number } = serviceType;
   const port = firstPort + number;
   const uploads = `/lab${number}`;
-  const folder = posix.join(mountPoint, recordsFolder);
+  const folder = posix.join(firstMountPoint(layout), recordsFolder);
   const isManaged = protocol === 'records' && resource !== undefined;
   addCaveat(
     (resource ?? address).at,

@@ -9,6 +9,7 @@ import { file, run, wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../client.ts';
 import { clientsCanUse, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
+import { firstMountPoint } from './mount-point.ts';
 
 const settings: Setting[] = [
   {
@@ -24,13 +25,10 @@ const settings: Setting[] = [
   },
 ];
 
-/** Linux clients write to a share on the file system at `mountPoint`. */
-export function sambaClientSetup(
-  { nodes, networks, serviceType, address, addCaveat }: Layout,
-  clients: Client[],
-  mountPoint: string,
-): ClientSetup {
-  const folder = posix.join(mountPoint, recordsFolder);
+/** Linux clients write to a share on the first file system of the service. */
+export function sambaClientSetup(layout: Layout, clients: Client[]): ClientSetup {
+  const { nodes, networks, serviceType, address, addCaveat } = layout;
+  const folder = posix.join(firstMountPoint(layout), recordsFolder);
   const share = `lab${serviceType.number}`;
   addCaveat(
     (serviceType.resource ?? address).at,

@@ -1,10 +1,9 @@
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
-import { exportsOf, kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import { exportsOf, kindOf } from '../../../lab/own-cluster/resources.ts';
 import type { TwinOptions } from '../../../lab/own-cluster/twin-options.ts';
 import { NoTwinError, type Input } from '../input.ts';
 import { becomesDummy } from '../own-scripts.ts';
-
-type Protocol = NonNullable<TwinOptions['clients']>;
+import type { Protocol } from './known-service.ts';
 
 /**
  * The protocol with which clients test a service. `records` means that lab's own small server stands in for
@@ -21,24 +20,15 @@ export interface ServiceType {
   number: number;
 }
 
-const kindsByProtocol: readonly (readonly [Protocol, ResourceKind[]])[] = [
-  ['nfs', ['nfs', 'export']],
-  ['iscsi', ['target', 'lun']],
-  ['smb', ['samba']],
-  ['mariadb', ['mariadb']],
-  ['postgresql', ['postgresql']],
-  ['http', ['apache', 'nginx']],
-];
-
 export function serviceTypeOf(
   input: Input,
   group: readonly Resource[],
   { clients, port }: TwinOptions,
   number: number,
 ): ServiceType {
-  const offered = kindsByProtocol.flatMap(([protocol, kinds]) =>
+  const offered = input.knownServices.flatMap(({ protocol, programs }) =>
     group
-      .filter((each) => kinds.includes(kindOf(each)))
+      .filter((each) => kindOf(each) in programs)
       .slice(0, 1)
       .map((resource) => ({ protocol, resource })),
   );

@@ -10,8 +10,12 @@ import { filesOf } from '../../../own-clusters/files.ts';
 import { coveringClusters, usualInterfaces } from '../../../twins/clusters.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { plannedTwin } from './planned-twin.ts';
+import { twinServices } from '../../../../provisioners/twin/services/twin-services.ts';
+
+const programs = twinServices.flatMap((service) => Object.values(service.programs));
 
 const claimed = [
+  ...programs.flatMap(({ ocfAgent }) => ocfAgent ?? []),
   ...real.ocfAgents,
   ...real.selfContained.agents.map(
     (type) => `ocf:${type === 'Stateful' ? 'pacemaker' : 'heartbeat'}:${type}`,
@@ -19,7 +23,9 @@ const claimed = [
   ...Object.values(real.sbdAgents),
   real.watchdogAgent,
   ...real.heartbeatScripts.map((type) => `heartbeat:${type}`),
-  ...[...Object.values(real.serviceUnits), ...real.selfContained.units].map((unit) => `unit ${unit}`),
+  ...[...programs.flatMap(({ unit }) => unit ?? []), ...real.selfContained.units].map(
+    (unit) => `unit ${unit}`,
+  ),
   ...real.fileSystemTypes.map((type) => `Filesystem ${type}`),
   ...real.iscsiImplementations.flatMap((each) => [`iSCSITarget ${each}`, `iSCSILogicalUnit ${each}`]),
   ...real.volumeAccessModes.map((mode) => `LVM-activate ${mode}`),
