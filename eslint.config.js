@@ -16,7 +16,7 @@ export const mayImport = {
     'lab/check.ts lab/fault.ts lab/stack/plans lab/provider.ts lab/results lab/stack lab/stack.ts lab/results/state',
   'lab/fault.ts': 'lab/provider.ts lab/results',
   'lab/check.ts': 'lab/results lab/util',
-  'lab/probe.ts': 'lab/provider.ts lab/results lab/stack.ts',
+  'lab/probe.ts': 'lab/provider.ts lab/results',
   'lab/provider.ts': 'lab/machines/fabric lab/machines lab/machines/platforms lab/util',
 
   // what they are made of
@@ -30,7 +30,8 @@ export const mayImport = {
   'lab/stack/plans': 'lab/util',
   'lab/machines/host': 'lab/util',
   'lab/machines/fabric': 'lab/machines lab/util',
-  'lab/stack': 'lab/stack/plans lab/machines/platforms lab/provider.ts lab/results lab/stack.ts lab/util',
+  'lab/stack':
+    'lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack.ts lab/util',
   'lab/providers/vagrantfile':
     'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/machines/host lab/stack lab/stack.ts lab/util',
   'Vagrantfile.ts': 'lab/machines lab/providers/vagrantfile',

@@ -9,7 +9,7 @@ import { search } from '../lab/campaigns/hunt/search.ts';
 import { stepInWords, type Step } from '../lab/results/hunts/hunt-steps.ts';
 import { tryName, type Outcome, type Try } from '../lab/results/hunts/hunt.ts';
 import { recordOf } from '../lab/store/read-record.ts';
-import { faultTargetsOf } from '../lab/stack/fault-targets.ts';
+import { faultTargetsOf } from '../lab/stack/lookups.ts';
 import { resolveSettings } from '../lab/stack/settings.ts';
 import { openStore } from '../lab/store/open-store.ts';
 import { heartbeatSarge } from '../provisioners/heartbeat-sarge.ts';

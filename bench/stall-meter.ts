@@ -7,6 +7,7 @@ import type { Settings, Stack } from '../lab/stack.ts';
 import { longestStall } from '../lab/results/clients/stall.ts';
 import { clientsOf } from '../lab/machines/topology.ts';
 import { pause, waitFor } from '../lab/util/time/wait.ts';
+import { mainWorkload } from '../lab/stack/lookups.ts';
 
 export interface MeasuredFreeze {
   /** How long the server really stood still, by the lab's clock around QMP's stop and cont. */
@@ -38,7 +39,7 @@ export async function measureFreezes(
   const [server = ''] = await stack.active(lab);
   await lab.machine(client).calibrate(20);
   const runStartMs = labClock.nowMs();
-  const workload = stack.workload(settings);
+  const workload = mainWorkload(stack, settings);
   const { intervalMs } = workload;
   const writer = await startWriter(lab, client, workload, runStartMs);
   const windows: { fromMs: number; resumedMs: number; toMs: number }[] = [];

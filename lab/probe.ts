@@ -1,6 +1,77 @@
 import type { Lab } from './provider.ts';
-import type { Workload } from './stack.ts';
 import type { Sample } from './results/clients/stall.ts';
+
+/** What the clients do while a scenario runs. `lab` has a writer for each kind. */
+export type Workload = FileAppend | HttpPut | SqlInsert | Connect;
+
+/**
+ * Each operation appends a record to the client's own file in `directory`, which must exist on the client.
+ * Writes bypass the client's cache (O_DIRECT and O_DSYNC).
+ */
+export interface NfsAppend {
+  kind: 'nfs-append';
+  directory: string;
+  intervalMs: number;
+}
+
+/** Like `NfsAppend`, but on a Samba share. */
+export interface SmbAppend extends Omit<NfsAppend, 'kind'> {
+  kind: 'smb-append';
+}
+
+/**
+ * Like `NfsAppend`, but to a file system on a block device of the client, such as an iSCSI disk. Each record
+ * has its own sector.
+ */
+export interface BlockAppend extends Omit<NfsAppend, 'kind'> {
+  kind: 'block-append';
+}
+
+export type FileAppend = NfsAppend | SmbAppend | BlockAppend;
+
+/**
+ * Each operation writes a record to the client's own file below `directory` on a web server, using PUT with
+ * Content-Range.
+ */
+export interface HttpPut {
+  kind: 'http-put';
+  /** The addresses of the web server. They are assigned to the clients in turn. */
+  addresses: readonly string[];
+  port: number;
+  directory: string;
+  intervalMs: number;
+  /** An operation that is not answered by then has failed. */
+  timeoutMs: number;
+  /** The writer reads every Nth record back with GET. 0 turns that off. */
+  readEvery: number;
+}
+
+interface Requests {
+  address: string;
+  port: number;
+  /**
+   * Prefix of the key under which an SQL writer stores its rows. It may be empty, and `Connect` does not use
+   * it.
+   */
+  directory: string;
+  intervalMs: number;
+  /** An operation that is not answered by then has failed. */
+  timeoutMs: number;
+}
+
+/** Commits one row per operation. */
+export interface SqlInsert extends Requests {
+  kind: 'sql-insert';
+  engine: 'mariadb' | 'postgresql';
+}
+
+/**
+ * Opens one connection per operation, and writes nothing. With `http`, it waits for the answer to a request.
+ */
+export interface Connect extends Requests {
+  kind: 'connect';
+  http: boolean;
+}
 
 /**
  * A record (the data of one write) that was acknowledged, and so must be there when the data is read back.

@@ -3,7 +3,7 @@ import type { FaultTargets } from './stack/fault-targets.ts';
 import type { Edition, Erratum, Plan, SettingValue } from './stack/plans/plan.ts';
 import type { Platform } from './machines/platforms/platform.ts';
 import type { Timing } from './stack/prediction.ts';
-import type { WriterData } from './probe.ts';
+import type { Workload, WriterData } from './probe.ts';
 import type { Capability, Lab } from './provider.ts';
 import type { Phase, Advice, FinalState, Window } from './results/record.ts';
 import type { TimelineEvent } from './results/events/timeline.ts';
@@ -65,77 +65,6 @@ export interface PhaseMarker {
   shorten?: Advice[];
 }
 
-export type Workload = FileAppend | HttpPut | SqlInsert | Connect;
-
-/**
- * Each operation appends a record to the client's own file in `directory`, which must exist on the client.
- * Writes bypass the client's cache (O_DIRECT and O_DSYNC).
- */
-export interface NfsAppend {
-  kind: 'nfs-append';
-  directory: string;
-  intervalMs: number;
-}
-
-/** Like `NfsAppend`, but on a Samba share. */
-export interface SmbAppend extends Omit<NfsAppend, 'kind'> {
-  kind: 'smb-append';
-}
-
-/**
- * Like `NfsAppend`, but to a file system on a block device of the client, such as an iSCSI disk. Each record
- * has its own sector.
- */
-export interface BlockAppend extends Omit<NfsAppend, 'kind'> {
-  kind: 'block-append';
-}
-
-export type FileAppend = NfsAppend | SmbAppend | BlockAppend;
-
-/**
- * Each operation writes a record to the client's own file below `directory` on a web server, using PUT with
- * Content-Range.
- */
-export interface HttpPut {
-  kind: 'http-put';
-  /** The addresses of the web server. They are assigned to the clients in turn. */
-  addresses: readonly string[];
-  port: number;
-  directory: string;
-  intervalMs: number;
-  /** An operation that is not answered by then has failed. */
-  timeoutMs: number;
-  /** The writer reads every Nth record back with GET. 0 turns that off. */
-  readEvery: number;
-}
-
-interface Requests {
-  address: string;
-  port: number;
-  /**
-   * Prefix of the key under which an SQL writer stores its rows. It may be empty, and `Connect` does not use
-   * it.
-   */
-  directory: string;
-  intervalMs: number;
-  /** An operation that is not answered by then has failed. */
-  timeoutMs: number;
-}
-
-/** Commits one row per operation. */
-export interface SqlInsert extends Requests {
-  kind: 'sql-insert';
-  engine: 'mariadb' | 'postgresql';
-}
-
-/**
- * Opens one connection per operation, and writes nothing. With `http`, it waits for the answer to a request.
- */
-export interface Connect extends Requests {
-  kind: 'connect';
-  http: boolean;
-}
-
 /** How long `lab` waits for the cluster. These limits do not decide whether a stall passes. */
 export interface Timeouts {
   /** Until the other server has taken over and the clients write again. */
@@ -192,7 +121,19 @@ export interface Service {
   path: string;
 }
 
-/** One of several services of a cluster. Each has its own clients. */
+/** What a run needs to know about the cluster manager. */
+export interface ManagerFacts {
+  /** Set if it is a manager whose logs and status `lab` understands. */
+  name?: ClusterFacts['manager'] | undefined;
+  /** The time until a silent server is declared dead: heartbeat's deadtime, or Corosync's token plus consensus. */
+  detectionMs: number;
+  /** The longest time between two heartbeats: heartbeat's keepalive, or Corosync's token retransmit interval. */
+  heartbeatIntervalMs: number;
+  /** True if the service returns to its preferred node automatically. */
+  failsBack: boolean;
+}
+
+/** A service of a cluster. If there are several, each has its own clients. */
 export interface MeasuredService {
   title: string;
   address: string;
@@ -277,19 +218,12 @@ interface StackSetup {
 
 /** What runs on the cluster, and what faults can act on. `stackOf` derives these from the model. */
 interface StackService {
-  /** The cluster manager, if it is one whose logs and status `lab` understands. */
-  readonly manager?: ClusterFacts['manager'] | undefined;
   /** Returns the address, port and path at which clients reach the service. */
   service(edition: Edition): Service;
-  /**
-   * Returns all services, if there are several. The other methods describe the first service, which scenarios
-   * act on.
-   */
-  services?(settings: Settings): readonly MeasuredService[];
+  /** Returns all services. Scenarios act on the first, and the other methods describe that one. */
+  services(settings: Settings): readonly [MeasuredService, ...MeasuredService[]];
   /** Returns the node that holds the service when all nodes are healthy. */
   preferredActive(edition: Edition): string;
-  /** Returns what the clients do while a scenario runs. `lab` has a writer for each kind of workload. */
-  workload(settings: Settings): Workload;
   /**
    * Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an
    * edition that cannot run.
@@ -335,18 +269,7 @@ interface StackState {
 
 /** How long the cluster takes to react. `stackOf` derives these from the model. */
 interface StackTimers {
-  /**
-   * Returns the time until a silent server is declared dead: heartbeat's deadtime, or Corosync's token plus
-   * consensus.
-   */
-  detectionMs(settings: Settings): number;
-  /**
-   * Returns the longest time between two heartbeats: heartbeat's keepalive, or Corosync's token retransmit
-   * interval.
-   */
-  heartbeatIntervalMs(settings: Settings): number;
-  /** True if the service returns to its preferred node automatically. */
-  failsBack(settings: Settings): boolean;
+  manager(settings: Settings): ManagerFacts;
   /**
    * Returns the phases of a takeover in order. The last one, `reconnect` or `resume`, ends with the first
    * acknowledged write.
@@ -357,11 +280,8 @@ interface StackTimers {
   timing(takeover: Takeover, settings: Settings): Timing;
   /** Returns how long `lab` waits for the cluster. */
   timeouts(settings: Settings): Timeouts;
-  /**
-   * Returns the cluster's timers, so that a wait can end early once the cluster has stopped changing. If this
-   * method is absent, an unsuccessful wait lasts until its time limit.
-   */
-  waits?(settings: Settings): Waits;
+  /** Returns the cluster's timers, so that a wait can end early once the cluster has stopped changing. */
+  waits(settings: Settings): Waits;
 }
 
 /** What only a twin has. A twin is a copy of a user's cluster, built from its configuration files. */

@@ -2,6 +2,7 @@ import { diskFull } from '../lab/faults/disk-full.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { mainWorkload } from '../lab/stack/lookups.ts';
 
 const outageMs = 15_000;
 
@@ -13,7 +14,7 @@ export const diskFullScenario = usualScenario({
     const isTwin = stack.twin !== undefined;
     // Skip twins unless they serve NFS or SMB, because other services may keep their data outside the
     // replicated file system.
-    return isTwin && !['nfs-append', 'smb-append'].includes(stack.workload(settings).kind)
+    return isTwin && !['nfs-append', 'smb-append'].includes(mainWorkload(stack, settings).kind)
       ? 'lab can only fill the disk of a twin that serves NFS or SMB'
       : undefined;
   }),

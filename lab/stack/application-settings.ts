@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import type { Edition } from './plans/plan.ts';
 import type { Platform } from '../machines/platforms/platform.ts';
-import type { Setting, Settings, Stack, Workload } from '../stack.ts';
+import type { Setting, Settings, Stack } from '../stack.ts';
+import type { Workload } from '../probe.ts';
 
 const command = z.string('must be a shell command').trim().min(1).max(10_000);
 const wholeNumber = (min: number, max: number): z.ZodType<number> => {
@@ -118,6 +119,6 @@ export const writesToMount = ({ kind }: Workload): boolean => kind.endsWith('-ap
  */
 export function whyNoLoad(stack: Stack, settings: Settings): string | undefined {
   if (!('load' in settings)) return undefined;
-  const workloads = stack.services?.(settings).map(({ workload }) => workload) ?? [stack.workload(settings)];
+  const workloads = stack.services(settings).map(({ workload }) => workload);
   return workloads.some(writesToMount) ? undefined : 'the clients have no mount for the load to write to';
 }

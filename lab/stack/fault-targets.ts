@@ -1,7 +1,3 @@
-import type { Edition } from './plans/plan.ts';
-import type { Settings, Stack } from '../stack.ts';
-import { UsageError } from '../util/errors.ts';
-
 /** The networks, daemons and disks of a cluster that faults can act on, and the commands of its operator. */
 export interface FaultTargets {
   networks: {
@@ -115,15 +111,4 @@ export interface OperatorCommand {
 
 export function hasReplicas({ sharedDisk, replication }: FaultTargets): boolean {
   return sharedDisk === undefined && replication.backingDisk !== '';
-}
-
-/** Returns what faults can act on in a cluster. @throws UsageError if its stack does not define that */
-export function faultTargetsOf(stack: Stack, edition: Edition, settings: Settings): FaultTargets {
-  const targets = stack.faultTargets(edition, settings);
-  if (targets === undefined) throw new UsageError(noFaultTargetsMessage(stack, edition), '--edition current');
-  return targets;
-}
-
-export function noFaultTargetsMessage({ name }: Stack, edition: Edition): string {
-  return `the ${edition} edition of ${name} does not define what faults can act on`;
 }

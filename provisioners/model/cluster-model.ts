@@ -1,16 +1,15 @@
 import type { Machine } from '../../lab/machines/machine.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
-import type { WriterData } from '../../lab/probe.ts';
+import type { WriterData, Workload } from '../../lab/probe.ts';
 import type {
   Budget,
   Health,
+  ManagerFacts,
   Monitor,
   PhaseMarker,
   ReadBackResult,
-  Stack,
   Takeover,
   Waits,
-  Workload,
 } from '../../lab/stack.ts';
 import type { FaultTargets, Daemon } from '../../lab/stack/fault-targets.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
@@ -40,8 +39,7 @@ export interface ClusterModel {
 }
 
 /** The cluster manager: heartbeat, Pacemaker or keepalived. */
-export interface Manager {
-  name?: Stack['manager'];
+export interface Manager extends ManagerFacts {
   packages: readonly string[];
   /** Logs that `parse` reads. */
   logs: readonly string[];
@@ -72,10 +70,6 @@ export interface Manager {
     | 'bootAlone'
     | 'moves'
   >;
-  /** The time until a silent server is declared dead. */
-  detectionMs: number;
-  heartbeatIntervalMs: number;
-  failsBack: boolean;
   /** How long a server that has booted needs to become a member. */
   joinSeconds: number;
   /** How long the manager may take to react, to start and to retry. */

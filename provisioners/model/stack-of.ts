@@ -8,7 +8,7 @@ import { mountEvents } from '../../lab/software/linux/mount-events.ts';
 import { parseKernelLine } from '../../lab/software/linux/log.ts';
 import { followLogs } from '../parts/guest/logging.ts';
 import { systemOf, versionsOf } from '../parts/guest/system.ts';
-import type { ClusterModel, Reachable } from './cluster-model.ts';
+import type { ClusterModel, Reachable, ServiceModel } from './cluster-model.ts';
 import { targetsOf } from './fault-targets.ts';
 import { healthOf, activeServers, redundant, serverNames, withOnlyClientsOf } from './server-state.ts';
 import { completePlan, withReservedSpace, type PlanContent } from './plan.ts';
@@ -44,7 +44,6 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
   return {
     secretNames: [],
     ...described,
-    manager: manager.name,
     editions: ['current'],
     errata: [],
     topology: (_edition, settings) => topology(settings),
@@ -66,11 +65,8 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     active: (lab) => activeServers(lab, services[0]),
     redundant: (lab) => redundant(lab, defaultModel),
     monitors: (lab, settings) => monitorsOf(cluster(settings), lab),
-    workload: (settings) => cluster(settings).services[0].clients.workload,
-    ...(services.length > 1 && { services: (settings: Settings) => measuredServices(cluster(settings)) }),
-    detectionMs: (settings) => cluster(settings).manager.detectionMs,
-    heartbeatIntervalMs: (settings) => cluster(settings).manager.heartbeatIntervalMs,
-    failsBack: (settings) => cluster(settings).manager.failsBack,
+    services: (settings) => measuredServices(cluster(settings)),
+    manager: (settings) => cluster(settings).manager,
     phases: (takeover, settings) => takeoverPhases(cluster(settings), takeover),
     budget: (takeover, settings) => takeoverBudget(cluster(settings), takeover),
     timing: (takeover, settings) => takeoverTiming(cluster(settings), takeover),
@@ -91,8 +87,13 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
   };
 }
 
-function measuredServices(model: ClusterModel): MeasuredService[] {
-  return model.services.map((service) => ({
+function measuredServices(model: ClusterModel): ReturnType<Stack['services']> {
+  const [first, ...others] = model.services;
+  return [measuredService(first, model), ...others.map((service) => measuredService(service, model))];
+}
+
+function measuredService(service: ServiceModel, model: ClusterModel): MeasuredService {
+  return {
     title: service.title,
     address: service.addresses[0],
     tcpPort: service.tcpPort,
@@ -103,7 +104,7 @@ function measuredServices(model: ClusterModel): MeasuredService[] {
     clients: service.clientNames ?? [],
     workload: service.clients.workload,
     budget: (takeover) => takeoverBudget(model, takeover, service),
-  }));
+  };
 }
 
 /**

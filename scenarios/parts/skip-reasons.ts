@@ -1,5 +1,6 @@
-import { hasReplicas, noFaultTargetsMessage, type FaultTargets } from '../../lab/stack/fault-targets.ts';
+import { hasReplicas, type FaultTargets } from '../../lab/stack/fault-targets.ts';
 import type { Scenario } from '../../lab/scenario.ts';
+import { mainWorkload, noFaultTargetsMessage } from '../../lab/stack/lookups.ts';
 
 type Cluster = Parameters<NonNullable<Scenario['unsuited']>>[0];
 
@@ -39,7 +40,7 @@ export const skipIfNoReplicas = skippedWhere((targets) =>
  * a disk.
  */
 export function skipIfNoReplicatedWrites(cluster: Cluster): string | undefined {
-  const onlyConnects = (): boolean => cluster.stack.workload(cluster.settings).kind === 'connect';
+  const onlyConnects = (): boolean => mainWorkload(cluster.stack, cluster.settings).kind === 'connect';
   return skipIfNoReplicas(cluster) ?? (onlyConnects() ? 'its clients write nothing' : undefined);
 }
 

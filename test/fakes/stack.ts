@@ -7,9 +7,28 @@ import type { WriterData, RunningWriter, StartWriter } from '../../lab/probe.ts'
 import type { Progress } from '../../lab/util/progress.ts';
 import type { Lab, Provider } from '../../lab/provider.ts';
 import type { LabSpec } from '../../lab/run/cluster/spec.ts';
-import type { Stack } from '../../lab/stack.ts';
+import type { ManagerFacts, MeasuredService, Stack, Waits } from '../../lab/stack.ts';
 import { fakeTopology } from './lab.ts';
 import { fakeTargets } from './stage.ts';
+
+export const fakeService: MeasuredService = {
+  title: 'NFS',
+  address: '192.168.33.20',
+  clients: [],
+  workload: { kind: 'nfs-append', directory: '/mnt', intervalMs: 10 },
+  budget: () => ({ seconds: 45, terms: [] }),
+};
+
+export const fakeManager: ManagerFacts = { detectionMs: 10_000, heartbeatIntervalMs: 2000, failsBack: true };
+
+/** Timers that never expire, so that no wait gives up early. */
+const fakeWaits: Waits = {
+  quietMs: Infinity,
+  faultyMs: Infinity,
+  startMs: 0,
+  retryMs: { resource: [], fencing: [] },
+  governedBy: {},
+};
 
 /** A stack in memory whose cluster is always well; a test replaces the parts that it is about. */
 export function fakeStack(changes: Partial<Stack> = {}): Stack {
@@ -41,10 +60,9 @@ export function fakeStack(changes: Partial<Stack> = {}): Stack {
     active: () => Promise.resolve(['nfs01']),
     redundant: () => Promise.resolve({ ok: true, found: 'UpToDate' }),
     monitors: () => [],
-    workload: () => ({ kind: 'nfs-append', directory: '/mnt', intervalMs: 10 }),
-    detectionMs: () => 10_000,
-    heartbeatIntervalMs: () => 2000,
-    failsBack: () => true,
+    services: () => [fakeService],
+    manager: () => fakeManager,
+    waits: () => fakeWaits,
     phases: () => [],
     budget: () => ({ seconds: 45, terms: [] }),
     timing: () => ({

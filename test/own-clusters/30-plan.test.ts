@@ -246,7 +246,7 @@ describe('the plan of a twin', () => {
       options: {},
     });
     const delayMs = (given: object) =>
-      twin.waits?.(resolveSettings(twin, 'current', given)).failback?.afterReturnMs;
+      twin.waits(resolveSettings(twin, 'current', given)).failback?.afterReturnMs;
     expect(delayMs({})).to.equal(undefined);
     expect(delayMs({ preempt_delay: '90' })).to.be.within(93_000, 94_000);
   });
@@ -265,7 +265,7 @@ describe('the plan of a twin', () => {
     const settings = resolveSettings(twin, 'current', {});
     await twin.audit?.();
     expect(twin.twin?.(settings).findings?.find(({ id }) => id === 'no-fencing')?.about).to.include('left');
-    expect(twin.waits?.(settings).failback).to.deep.equal({
+    expect(twin.waits(settings).failback).to.deep.equal({
       server: 'left',
       nameInLog: 'left.example.org',
       afterBanMs: 120_000,
@@ -284,7 +284,7 @@ describe('the plan of a twin', () => {
       twin.faultTargets('current', settingsWith(policy))?.replication.waitsForFencing;
     expect(['resource-only', 'resource-and-stonith'].map(waits)).to.deep.equal([false, true]);
     expect(
-      twin.services?.(settingsWith('resource-only')).map(({ subjects }) => subjects?.slice(0, 3)),
+      twin.services(settingsWith('resource-only')).map(({ subjects }) => subjects?.slice(0, 3)),
     ).to.deep.equal([
       ['web', 'drbd0', '192.0.2.100'],
       ['orders', 'drbd1', '192.0.2.101'],
@@ -512,7 +512,7 @@ describe('the plan of a twin', () => {
         await tools(),
       );
       const twin = twinOf(cluster, { name: 'web', path: '', options: {} });
-      return twin.failsBack(resolveSettings(twin, 'current', {}));
+      return twin.manager(resolveSettings(twin, 'current', {})).failsBack;
     };
     expect(await failsBack('script "mountpoint /srv/web"\n weight -30')).to.equal(false);
     expect(await failsBack('script "mountpoint /srv/web"\n weight -5')).to.equal(true);

@@ -11,6 +11,7 @@ import { attach } from '../../lab/run/cluster/life-cycle.ts';
 import { lab, startLab, workFolder } from '../e2e/rig.ts';
 import { setOptions } from '../frozen-clusters.ts';
 import { cableTo } from './cable.ts';
+import { mainWorkload } from '../../lab/stack/lookups.ts';
 
 export const clients = ['sv01', 'sv02'];
 export const intervalMs = 250;
@@ -53,7 +54,7 @@ export async function realCluster(stackName: string, given: Record<string, strin
   for (const node of clients)
     await on(node, `useradd -m -u 4711 -p '*' -s /bin/sh tester && ${authorise('tester')}`);
   for (const node of servers) await on(node, `${authorise('root')} && sync`);
-  const workload = stack.workload(settings);
+  const workload = mainWorkload(stack, settings);
   const folder = `${workload.directory}/drill`;
   if (workload.kind === 'nfs-append') await on('sv01', `install -d -o tester ${folder}`);
 

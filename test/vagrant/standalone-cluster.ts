@@ -15,6 +15,7 @@ import { silent } from '../../lab/util/progress.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { waitFor } from '../../lab/util/time/wait.ts';
 import { lab, workFolder } from './lab.ts';
+import { mainWorkload } from '../../lab/stack/lookups.ts';
 
 export type Cluster = Awaited<ReturnType<typeof standaloneCluster>>;
 
@@ -121,7 +122,7 @@ export async function writingThrough(
   event: () => Promise<unknown>,
 ): Promise<{ failures: number; stallSeconds: number }> {
   const stack = stackNamed(name);
-  const { kind, directory } = stack.workload(resolveSettings(stack, 'current', {}));
+  const { kind, directory } = mainWorkload(stack, resolveSettings(stack, 'current', {}));
   const file = `${directory}/test-${Date.now()}-$n`;
   const http = perlCommand(
     guestProgram(new URL('../../provisioners/parts/web/http-request.pl', import.meta.url)),

@@ -11,7 +11,8 @@ import type { EventKind } from '../../results/events/event-kinds.ts';
 import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunts/hunt-steps.ts';
 import { rethrowAsClusterFailure, runWithRetries } from '../../stack/repair-commands.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
-import { noFaultTargetsMessage, type FaultTargets } from '../../stack/fault-targets.ts';
+import type { FaultTargets } from '../../stack/fault-targets.ts';
+import { noFaultTargetsMessage } from '../../stack/lookups.ts';
 import { lacksDisk, runningServers, type ClusterState } from '../../results/state/cluster-state.ts';
 import { named } from '../../util/input/did-you-mean.ts';
 import {

@@ -8,7 +8,7 @@ import { parseShard } from '../../campaigns/nightly/shard.ts';
 import { huntVerdict, type Violation, type Hunt } from '../../results/hunts/hunt.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
-import { faultTargetsOf } from '../../stack/fault-targets.ts';
+import { faultTargetsOf } from '../../stack/lookups.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 import { HostError, UsageError, exitCode } from '../../util/errors.ts';
 import { holdLock } from '../../util/files/file-lock.ts';

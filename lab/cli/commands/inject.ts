@@ -8,7 +8,7 @@ import { assignments, parseSecondsToMs } from '../options.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
-import { faultTargetsOf } from '../../stack/fault-targets.ts';
+import { faultTargetsOf } from '../../stack/lookups.ts';
 
 /**
  * Some faults expire even without `lab heal`. They last this long, or twice the time of --for if that is

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { ClusterFacts } from '../../results/cluster/cluster-facts.ts';
 import { serversOf, Topology } from '../../machines/topology.ts';
 import type { Edition, Plan } from '../../stack/plans/plan.ts';
 import type { OwnStack } from '../../run/cluster/lab-folder.ts';
@@ -52,7 +51,6 @@ const StackShape = strictShape({
       ),
     }),
   ),
-  manager: ClusterFacts.shape.manager.optional(),
   recommended: z.record(z.string(), value).optional(),
   validate: method,
   needs: method.optional(),
@@ -69,17 +67,14 @@ const StackShape = strictShape({
   active: method,
   redundant: method,
   monitors: method,
-  workload: method,
-  services: method.optional(),
-  detectionMs: method,
-  heartbeatIntervalMs: method,
-  failsBack: method,
+  services: method,
+  manager: method,
   phases: method,
   budget: method,
   timing: method,
   // Returns the time limits for a takeover, a resync and a failback.
   timeouts: method,
-  waits: method.optional(),
+  waits: method,
   readBack: method,
   versionsCommand: nonEmptyText,
   logFiles: z.array(nonEmptyText),

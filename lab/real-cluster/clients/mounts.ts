@@ -1,4 +1,5 @@
-import type { FileAppend, Settings } from '../../stack.ts';
+import type { Settings } from '../../stack.ts';
+import type { FileAppend } from '../../probe.ts';
 import { failoverOptionsOf } from '../../results/clients/mount-options.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
 

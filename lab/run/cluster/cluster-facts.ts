@@ -24,9 +24,9 @@ export function clusterFactsOf(
 ): ClusterFacts {
   const { stack, settings } = spec;
   return {
-    manager: stack.manager ?? 'other',
+    manager: stack.manager(settings).name ?? 'other',
     detectionMs: longestDetectionMs(spec, topology),
-    startupTimers: { ...stack.waits?.(settings).governedBy },
+    startupTimers: { ...stack.waits(settings).governedBy },
     services: servicesOf(spec, topology),
     clientAddresses: clientAddressesOf(spec, topology),
     takeovers: takeoversOf(spec, topology, events),
@@ -36,7 +36,7 @@ export function clusterFactsOf(
 export function inspectedClusterOf(spec: LabSpec, lab: Lab): InspectedCluster {
   return {
     lab,
-    hasPacemaker: spec.stack.manager === 'pacemaker',
+    hasPacemaker: spec.stack.manager(spec.settings).name === 'pacemaker',
     serviceAddresses: servicesOf(spec, lab.topology).flatMap(({ addresses }) => addresses.slice(0, 1)),
     clientAddresses: Object.values(clientAddressesOf(spec, lab.topology)),
   };
@@ -52,13 +52,13 @@ function longestDetectionMs({ stack, settings }: LabSpec, topology: Topology): n
 
 function servicesOf({ stack, settings, edition }: LabSpec, topology: Topology): ServiceFacts[] {
   const { address, furtherAddresses = [], tcpPort } = stack.service(edition);
-  const several = stack.services?.(settings);
-  if (several === undefined) {
+  const services = stack.services(settings);
+  if (services.length === 1) {
     const clients = clientsOf(topology).map(({ name }) => name);
-    const protocol = stack.workload(settings).kind;
+    const protocol = services[0].workload.kind;
     return [{ addresses: [address, ...furtherAddresses], port: tcpPort, protocol, clients, subjects: [] }];
   }
-  return several.map((service) => ({
+  return services.map((service) => ({
     addresses: [service.address],
     port: service.tcpPort ?? null,
     protocol: service.workload.kind,

@@ -20,7 +20,7 @@ export async function letSettle(
   { progress, signal }: { progress: Progress; signal: AbortSignal },
 ): Promise<void> {
   if (!hasVirtualTime()) return;
-  const stableMs = stack.detectionMs(settings) + quietMs;
+  const stableMs = stack.manager(settings).detectionMs + quietMs;
   let last = '';
   let sinceMs = labClock.nowMs();
   const poll = async (): Promise<PollResult<undefined>> => {

@@ -221,7 +221,7 @@ async function removeUnfinished({ spec, progress }: Startup): Promise<void> {
 function watchStartOf({ stack, settings }: LabSpec, lab: Lab): StartWatch {
   return watchStart(lab, () => ({
     monitors: stack.monitors(lab, settings),
-    retryLimits: stack.waits?.(settings).retryLimits,
+    retryLimits: stack.waits(settings).retryLimits,
   }));
 }
 

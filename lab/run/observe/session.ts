@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { HostError } from '../../util/errors.ts';
 import type { FaultParts } from '../stage/stage-faults.ts';
 import { ensureRunning } from '../writers/writer-waits.ts';
+import { mainWorkload, serviceOfClient } from '../../stack/lookups.ts';
 
 interface SessionParts {
   spec: LabSpec;
@@ -59,7 +60,7 @@ export function newSession(parts: SessionParts): Session {
   const applications = applicationsOf(lab, stack, settings, journal.runStartMs);
   return {
     start: async (signal) => {
-      const workload = stack.workload(settings);
+      const workload = mainWorkload(stack, settings);
       const { runStartMs } = journal;
       observers = await startObservers(lab, spec, stack.service(edition), journal);
       // Skip the watchdogs in virtual time, where a busy host cannot affect the machines.
@@ -67,8 +68,8 @@ export function newSession(parts: SessionParts): Session {
       lock = await startLockWatch?.(lab, workload, { runStartMs, signal });
       if (captureFolder !== undefined) stopCaptures = await startCaptures(lab, captureFolder);
       for (const { name } of clientsOf(lab.topology)) {
-        const service = stack.services?.(settings).find(({ clients }) => clients.includes(name));
-        writers.push(await startWriter(lab, name, service?.workload ?? workload, runStartMs));
+        const service = serviceOfClient(stack, settings, name);
+        writers.push(await startWriter(lab, name, service.workload, runStartMs));
       }
       await applications.start(signal);
       return { observers: combineObservers(observers, watchdogs), writers, applications };

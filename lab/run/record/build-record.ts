@@ -20,6 +20,7 @@ import type { OpenedWindow, StageResult } from '../stage/stage.ts';
 import { budgetOf, additionalServiceBudget } from './window-budget.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import { highest, inSeconds } from '../../results/figures.ts';
+import { serviceOfClient } from '../../stack/lookups.ts';
 
 export interface RunMaterial extends Pick<
   RunRecord,
@@ -83,11 +84,12 @@ export function recordOfFacts(material: RunMaterial): RunRecord {
     durationMs,
     stallSeconds: windows[0]?.stallSeconds ?? null,
     clients: data.map((writer) => {
-      const service = stack.services?.(settings).find(({ clients }) => clients.includes(writer.client));
+      const service = serviceOfClient(stack, settings, writer.client);
+      const isOneOfSeveral = stack.services(settings).length > 1 && service.clients.includes(writer.client);
       return {
         ...clientResult(writer, material.readBacks, windows),
-        ...(service && { service: service.title }),
-        workload: (service?.workload ?? stack.workload(settings)).kind,
+        ...(isOneOfSeveral && { service: service.title }),
+        workload: service.workload.kind,
       };
     }),
     ...(material.applications && { applications: material.applications }),
@@ -194,7 +196,7 @@ function measureWindow(
   events: readonly TimelineEvent[],
 ): Window {
   const { name, title, startMs, endMs, without: ignoredClient } = window;
-  const additionalServices = spec.stack.services?.(spec.settings).slice(1) ?? [];
+  const additionalServices = spec.stack.services(spec.settings).slice(1);
   const inWindow = eventsOfWindow(window, events);
   const stalls = data.flatMap((writer): Window['stalls'] => {
     if (writer.client === ignoredClient) return [];

@@ -5,6 +5,7 @@ import type { Prediction, RunRecord, Window } from '../../results/record.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import type { OpenedWindow } from '../stage/stage.ts';
 import { sum } from '../../results/figures.ts';
+import { mainWorkload } from '../../stack/lookups.ts';
 
 /** The run whose stalls are predicted. `record` has the fields that an earlier run must match to be used. */
 export interface PredictedRun {
@@ -36,7 +37,7 @@ export function predictWindow(
     ),
   );
   return predict(timing, stalls, {
-    intervalMs: stack.workload(settings).intervalMs,
+    intervalMs: mainWorkload(stack, settings).intervalMs,
     basis: basisOf(stalls.length, record, timing),
   });
 }

@@ -11,6 +11,7 @@ import type { RunningSession, Session } from '../observe/session.ts';
 import type { LabSpec } from '../cluster/spec.ts';
 import { isMoving, placementFingerprint, wasReleasedAfter } from './stage-rest.ts';
 import type { OpenStage } from './stage.ts';
+import { mainWorkload } from '../../stack/lookups.ts';
 
 /** What is read from the cluster after the scenario. */
 export interface FinalReadings extends Pick<RunRecord, 'final' | 'versions'> {
@@ -112,7 +113,7 @@ async function letClientsFinish(run: EndingRun): Promise<boolean> {
 function hasStalledAfterLastWindow(writer: RunningWriter, { spec, opened, journal }: EndingRun): boolean {
   const { away, lastAcknowledgedMs = -Infinity } = writer;
   const lastWindowEndMs = opened.result.windows.at(-1)?.endMs ?? Infinity;
-  const { intervalMs } = spec.stack.workload(spec.settings);
+  const { intervalMs } = mainWorkload(spec.stack, spec.settings);
   const isStalled = lastAcknowledgedMs < journal.nowMs() - stallMs - intervalMs;
   return !away && isStalled && lastAcknowledgedMs > lastWindowEndMs - stallMs;
 }

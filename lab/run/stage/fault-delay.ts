@@ -19,7 +19,7 @@ export interface Repeat {
  * The delay of a run does not depend on the number of runs.
  */
 export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, repeat: Repeat): FaultDelay {
-  const heartbeatIntervalMs = stack.heartbeatIntervalMs(settings);
+  const heartbeatIntervalMs = stack.manager(settings).heartbeatIntervalMs;
   const share = seededRandom(repeat.seed, scenario, String(repeat.run));
   return { ...repeat, heartbeatIntervalMs, waitMs: Math.floor(share * heartbeatIntervalMs) };
 }

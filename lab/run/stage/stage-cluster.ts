@@ -8,7 +8,7 @@ import { waitForCluster, timeoutAsNotRecovered, type WaitContext } from './clust
 import { InterruptedError, NotRecoveredError, InfrastructureError, UsageError } from '../../util/errors.ts';
 import type { Lab } from '../../provider.ts';
 import type { Stage } from '../../scenario.ts';
-import { faultTargetsOf } from '../../stack/fault-targets.ts';
+import { faultTargetsOf } from '../../stack/lookups.ts';
 import { linkOf, nodeNamed } from '../../machines/topology.ts';
 import { waitFor, type PollResult } from '../../util/time/wait.ts';
 import type { LabSpec } from '../cluster/spec.ts';

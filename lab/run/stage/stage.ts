@@ -19,6 +19,7 @@ import { isActive, runningServers } from '../../results/state/cluster-state.ts';
 import { untilRest } from './stage-rest.ts';
 import { stageUntil } from './stage-until.ts';
 import { stageWriters } from './stage-writers.ts';
+import { mainWorkload } from '../../stack/lookups.ts';
 
 /** A period of the run whose stalls are measured. */
 export type OpenedWindow = WindowRequest & {
@@ -66,7 +67,7 @@ export function openStage(parts: StageParts): OpenStage {
   const log = stageLog(journal, progress, signal);
   const servers = serversOf(lab.topology).map(({ name }) => name);
   const waiting: WaitContext = {
-    watch: watchCluster(journal, servers, stack.waits?.(settings), stack.failsBack(settings)),
+    watch: watchCluster(journal, servers, stack.waits(settings), stack.manager(settings).failsBack),
     signal,
     showProgress: progress.note.bind(progress),
     isOnlyRunningStep: () => log.running() <= 1,
@@ -113,7 +114,13 @@ export function openStage(parts: StageParts): OpenStage {
     faults: results,
     expectedActive: stack.preferredActive(spec.edition),
   };
-  const writerMethods = stageWriters(writers, timeouts, stack.workload(settings).intervalMs, log, waiting);
+  const writerMethods = stageWriters(
+    writers,
+    timeouts,
+    mainWorkload(stack, settings).intervalMs,
+    log,
+    waiting,
+  );
   const expectActive = (node: string): void => {
     result.expectedActive = node;
   };
@@ -181,8 +188,8 @@ export function openStage(parts: StageParts): OpenStage {
     settings,
     topology: lab.topology,
     timeouts,
-    failsBack: stack.failsBack(settings),
-    detectionMs: stack.detectionMs(settings),
+    failsBack: stack.manager(settings).failsBack,
+    detectionMs: stack.manager(settings).detectionMs,
     servers,
     peerOf,
     inject: underLoad(afterForgettingEvents(inject), true),

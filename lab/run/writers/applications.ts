@@ -10,6 +10,7 @@ import { pause, waitFor, type PollResult } from '../../util/time/wait.ts';
 import { clientFolder, startCaller, type Caller, type RepeatedCommand } from './caller.ts';
 import { readClientFiles } from './client-files.ts';
 import type { WriterMachines } from './writer.ts';
+import { serviceOfClient } from '../../stack/lookups.ts';
 
 /** The user's own client and the load, on all clients. They run beside the built-in writers. */
 export interface Applications {
@@ -160,12 +161,11 @@ export function runApplications(
 
 function commandsToRun(lab: Lab, stack: Stack, settings: Settings): RepeatedCommand[] {
   return clientsOf(lab.topology).flatMap(({ name: client }) => {
-    const service = stack.services?.(settings).find(({ clients }) => clients.includes(client));
-    const workload = service?.workload ?? stack.workload(settings);
-    const { address, tcpPort } = stack.service('current');
+    const { address, workload } = serviceOfClient(stack, settings, client);
+    const { tcpPort } = stack.service('current');
     const environment = {
       LAB_CLIENT: client,
-      LAB_ADDRESS: service?.address ?? address,
+      LAB_ADDRESS: address,
       LAB_PORT: 'port' in workload ? workload.port : tcpPort,
       ...(writesToMount(workload) && { LAB_DIRECTORY: workload.directory }),
     };

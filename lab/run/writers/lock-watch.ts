@@ -5,7 +5,7 @@ import type { NfsLock } from '../../results/record.ts';
 import { clientsOf } from '../../machines/topology.ts';
 import { startLockContender, startLockHolder } from './lock-clients.ts';
 import type { Lab } from '../../provider.ts';
-import type { Workload } from '../../stack.ts';
+import type { Workload } from '../../probe.ts';
 import type { WriterMachine } from './writer.ts';
 
 /** Holds a lock on one client, and tries to get it on another one until the end of the run. */

@@ -1,8 +1,7 @@
 import { hexToken } from '../../util/ids/lab-token.ts';
 import { clientsOf } from '../../machines/topology.ts';
-import type { StartWriter } from '../../probe.ts';
+import type { StartWriter, HttpPut, Workload } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';
-import type { HttpPut, Workload } from '../../stack.ts';
 import { clientProgram, hostHeaderOf } from './client-program.ts';
 import { startWriterProgram, type WriterProgram } from './writer.ts';
 

@@ -7,6 +7,7 @@ import { Topology } from '../../../lab/machines/topology.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { planOf } from '../stack/plans/plan-of.ts';
 import { explainsTakeovers } from './explains-takeovers.ts';
+import { mainWorkload } from '../../../lab/stack/lookups.ts';
 
 /**
  * The values of a setting that has a few words for them, as its own rule tells them; none of one with numbers
@@ -79,7 +80,7 @@ export function acceptsEverySetting(stack: Stack): void {
           const nodes = Topology.parse(stack.topology(edition, values)).nodes.map(({ name }) => name);
           const steps = planOf(edition, overrides, stack).sections.flatMap((each) => each.steps);
           for (const step of steps) expect(nodes).to.include.members([...step.nodes]);
-          expect(stack.workload(values).intervalMs).to.be.above(0);
+          expect(mainWorkload(stack, values).intervalMs).to.be.above(0);
           explainsTakeovers(stack, values);
         });
 

@@ -50,7 +50,10 @@ export function keepsTheContract(stack: Stack): void {
 
       it(`says between which signs of life a fault can come (${edition})`, () => {
         const values = resolveSettings(stack, edition, {});
-        expect(stack.heartbeatIntervalMs(values)).to.be.within(100, stack.detectionMs(values));
+        expect(stack.manager(values).heartbeatIntervalMs).to.be.within(
+          100,
+          stack.manager(values).detectionMs,
+        );
       });
 
       it(`waits longer than its budget (${edition})`, () => {

@@ -141,7 +141,7 @@ describe('timers of a takeover', () => {
     for (const stack of [heartbeatLennyVm, heartbeatEtchIscsi]) {
       const { timers } = timingOf(stack, { deadtime: '20', keepalive: '2' });
       expect(timers[0]).to.deep.include({ leastSeconds: 18, likelySeconds: 19, mostSeconds: 20 });
-      expect(stack.heartbeatIntervalMs(settings(stack, { keepalive: '2' }))).to.equal(2000);
+      expect(stack.manager(settings(stack, { keepalive: '2' })).heartbeatIntervalMs).to.equal(2000);
     }
   });
 

@@ -4,6 +4,7 @@ import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { addressOn } from '../../../lab/machines/topology.ts';
 import { heartbeatEtchIscsi } from '../../../provisioners/heartbeat-etch-iscsi.ts';
 import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
+import { mainWorkload } from '../../../lab/stack/lookups.ts';
 
 function current(overrides: Record<string, unknown> = {}): Plan {
   return planOf('current', overrides, heartbeatEtchIscsi);
@@ -100,7 +101,9 @@ describe('the plan of heartbeat-etch-iscsi', () => {
       expect(made).to.have.length(1);
       expect(made[0]).to.include(disk(n + 1));
     }
-    expect(heartbeatEtchIscsi.workload(resolveSettings(heartbeatEtchIscsi, 'current', {}))).to.deep.equal({
+    expect(
+      mainWorkload(heartbeatEtchIscsi, resolveSettings(heartbeatEtchIscsi, 'current', {})),
+    ).to.deep.equal({
       kind: 'block-append',
       directory: '/mnt/lun',
       intervalMs: 100,

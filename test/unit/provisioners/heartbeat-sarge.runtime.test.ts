@@ -12,6 +12,7 @@ import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { phasesIn } from '../../fixtures/one-stall.ts';
 import { healthScript, membersOf } from './members.ts';
+import { mainWorkload } from '../../../lab/stack/lookups.ts';
 
 const { health, redundant, budget, timeouts, phases } = membersOf(heartbeatSarge);
 
@@ -193,7 +194,7 @@ const planned = { cause: 'planned', from: 'nfs02', to: 'nfs01', emulated: true }
 
 describe('the schedule of the writers', () => {
   const intervalMs = (overrides: Record<string, string>): number =>
-    heartbeatSarge.workload(settings(overrides)).intervalMs;
+    mainWorkload(heartbeatSarge, settings(overrides)).intervalMs;
 
   it('leaves room for what a write of the protocol version costs, unless it is given', () => {
     expect(intervalMs({})).to.equal(200);

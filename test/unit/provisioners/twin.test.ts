@@ -5,6 +5,7 @@ import { twinOf } from '../../../provisioners/twin/stack.ts';
 import { exampleCluster, type examples } from '../../fakes/recorded-tools.ts';
 import { explainsTakeovers } from './explains-takeovers.ts';
 import { membersOf } from './members.ts';
+import { mainWorkload } from '../../../lab/stack/lookups.ts';
 
 type Example = (typeof examples)[number];
 
@@ -52,7 +53,7 @@ for (const [name, facts] of Object.entries(expected))
           .topology('current')
           .nodes.flatMap((node) => (node.role === 'server' ? [node.name] : []))
           .join(' '),
-        writer: stack.workload(settings).kind,
+        writer: mainWorkload(stack, settings).kind,
         port: stack.service('current').tcpPort,
         phases: stack
           .phases(lost(stack), settings)
@@ -75,7 +76,7 @@ describe('a twin', () => {
   it('writes a changed setting into the file, and follows it', async () => {
     const [stack, settings] = await twin('heartbeat-nfs', { deadtime: 20 });
     expect(JSON.stringify(stack.plan('current', settings, { authkeys: 'x' }))).to.match(/deadtime 20\b/);
-    expect(stack.detectionMs(settings)).to.equal(20_000);
+    expect(stack.manager(settings).detectionMs).to.equal(20_000);
   });
 
   it('has an option that its files lack only if it is set', async () => {
@@ -130,7 +131,7 @@ describe('a twin', () => {
   it('has not come to rest before the timers of its files are over', async () => {
     const [stack, settings] = await twin('pacemaker-postgres');
     const [monitor = ''] = Object.keys(settings).filter((name) => /\.monitor.*\.interval$/.test(name));
-    expect(stack.waits?.({ ...settings, [monitor]: '5min' }).quietMs).to.equal(300_000);
+    expect(stack.waits({ ...settings, [monitor]: '5min' }).quietMs).to.equal(300_000);
   });
 
   it('is active only on a primary with the address, the file system and an open port', async () => {

@@ -20,7 +20,7 @@ import { hasHostWork } from '../../../lab/util/time/lab-clock.ts';
 import { pause } from '../../../lab/util/time/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab, type FakeLab, type FakeShell } from '../../fakes/lab.ts';
-import { fakeSpec, fakeStack, fakeWriters, heardProgress } from '../../fakes/stack.ts';
+import { fakeManager, fakeSpec, fakeStack, fakeWriters, heardProgress } from '../../fakes/stack.ts';
 import { runLab } from '../cli/run-lab.ts';
 
 const told: string[] = [];
@@ -164,7 +164,7 @@ describe('a run of a scenario', () => {
   });
 
   it('waits before its first fault as long as was drawn, and only there, and keeps what the draw follows from', async () => {
-    const { run } = rig({ stack: { heartbeatIntervalMs: () => 60 } });
+    const { run } = rig({ stack: { manager: () => ({ ...fakeManager, heartbeatIntervalMs: 60 }) } });
     const other = { ...fault };
     const broken = scenario(async ({ inject }) => {
       await inject(fault, 'nfs01');
@@ -180,7 +180,7 @@ describe('a run of a scenario', () => {
   });
 
   it('waits before its first window where no fault is the blow, and in no other place', async () => {
-    const { run } = rig({ stack: { heartbeatIntervalMs: () => 60 } });
+    const { run } = rig({ stack: { manager: () => ({ ...fakeManager, heartbeatIntervalMs: 60 }) } });
     const ordered = scenario(async ({ window, inject }) => {
       await window({ name: 'switchover', title: 'it', from: 'nfs01', cause: 'planned' }, () =>
         Promise.resolve(),

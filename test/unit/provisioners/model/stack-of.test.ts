@@ -42,6 +42,6 @@ describe('stackOf', function () {
       const stack = await loadStack(file);
       const settings = resolveSettings(stack, 'current', { deadtime: 20 });
       expect(stack.plan('current', settings, {})).to.include({ stack: 'mine', title: 'My plan' });
-      expect(stack.detectionMs(settings)).to.equal(20_000);
+      expect(stack.manager(settings).detectionMs).to.equal(20_000);
     }));
 });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { letSettle } from '../../../../lab/run/cluster/settle.ts';
 import { setLabClock } from '../../../../lab/util/time/lab-clock.ts';
 import { fakeLab } from '../../../fakes/lab.ts';
-import { fakeStack, heardProgress } from '../../../fakes/stack.ts';
+import { fakeManager, fakeStack, heardProgress } from '../../../fakes/stack.ts';
 
 const options = { progress: heardProgress(), signal: new AbortController().signal };
 
@@ -22,7 +22,10 @@ describe('a cluster after a fault by hand', () => {
       },
     });
     const active = () => (nowMs < 12_000 ? ['nfs01'] : nowMs < 45_000 ? [] : ['nfs02']);
-    const stack = fakeStack({ detectionMs: () => 15_000, active: () => Promise.resolve(active()) });
+    const stack = fakeStack({
+      manager: () => ({ ...fakeManager, detectionMs: 15_000 }),
+      active: () => Promise.resolve(active()),
+    });
     try {
       await letSettle(fakeLab().lab, { stack, settings: {} }, options);
     } finally {

@@ -20,7 +20,7 @@ import type { Sample } from '../../../../lab/results/clients/stall.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { eventAt, servingOnFirst } from '../../../fixtures/one-stall.ts';
 import { fakeLab } from '../../../fakes/lab.ts';
-import { fakeSpec, fakeStack } from '../../../fakes/stack.ts';
+import { fakeManager, fakeService, fakeSpec, fakeStack } from '../../../fakes/stack.ts';
 
 const scenario: Scenario = {
   name: 'hard-halt',
@@ -291,10 +291,10 @@ describe('the record of a run', () => {
       address: title,
       subjects: [subject],
       clients,
-      workload: fakeStack().workload({}),
+      workload: fakeService.workload,
       budget: () => ({ seconds: 45, terms: [] }),
     });
-    const services = [service('web', 'r0', ['sv01', 'sv02']), service('orders', 'r1', [])];
+    const services = [service('web', 'r0', ['sv01', 'sv02']), service('orders', 'r1', [])] as const;
     const events = [
       ...dropsPeer(18_000, 'nfs01', 'r1'),
       byDrbd(19_000, 'promoted', 'nfs02', 'r1'),
@@ -332,7 +332,7 @@ describe('the record of a run', () => {
     const window = windowWith(
       restart,
       { outageMs: 10_000, outageEnds: 'service-restarted' },
-      { manager: 'pacemaker' },
+      { manager: () => ({ ...fakeManager, name: 'pacemaker' }) },
     );
     expect(namesIn(window)).to.deep.equal(['restart', 'reconnect']);
     expect(window.phases[0]?.endMs).to.equal(15_000);

@@ -9,7 +9,7 @@ import { labClock, setLabClock } from '../../../../lab/util/time/lab-clock.ts';
 import { silent } from '../../../../lab/util/progress.ts';
 import { drbd, event, healthy, restarts } from '../../../fakes/cluster-events.ts';
 import { fakeLab } from '../../../fakes/lab.ts';
-import { fakeSpec, fakeStack } from '../../../fakes/stack.ts';
+import { fakeManager, fakeSpec, fakeStack } from '../../../fakes/stack.ts';
 
 const waits = {
   quietMs: 20_000,
@@ -260,12 +260,10 @@ describe('a wait for the cluster', () => {
     expect((await run([...healthy, ...resets, heal], onSecond)).seconds).to.be.above(41);
   });
 
-  it('does not give up while the scenario does something else, nor if the timers are not known', async () => {
+  it('does not give up while the scenario does something else', async () => {
     expect(
       (await run(healthy, (stage) => Promise.all([onSecond(stage), stage.observe(700_000)]))).seconds,
     ).to.equal(600);
-    const stack = { waits: undefined } as unknown as Partial<Stack>;
-    expect((await run(healthy, onSecond, { stack })).seconds).to.equal(600);
   });
 
   it('gives up on blocked clients at once if no server is left, and otherwise after their own timers', async () => {
@@ -318,7 +316,7 @@ describe('a wait for a cluster that repeats itself', () => {
     ];
     const { seconds } = await run([...healthy, ...resync, ...restarts(100)], rest, { stack });
     expect(seconds).to.equal(40);
-    const staying = { ...stack, failsBack: () => false };
+    const staying = { ...stack, manager: () => ({ ...fakeManager, failsBack: false }) };
     const withoutFailback = await run([...healthy, ...resync, ...restarts(100)], rest, { stack: staying });
     expect(withoutFailback.seconds).to.be.closeTo(11.8, 0.01);
   });

@@ -6,6 +6,7 @@ import { pause } from '../../../../lab/util/time/wait.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeLab } from '../../../fakes/lab.ts';
 import { removeRigs, rig, toldFault } from './stage-rig.ts';
+import { fakeManager } from '../../../fakes/stack.ts';
 
 describe('the faults of the stage', () => {
   afterEach(removeRigs);
@@ -292,7 +293,7 @@ describe('the faults of the stage', () => {
   });
 
   it('hands on how long the cluster takes to notice, and keeps the outage of a window', async () => {
-    const { stage, result } = await rig({ detectionMs: () => 7000 });
+    const { stage, result } = await rig({ manager: () => ({ ...fakeManager, detectionMs: 7000 }) });
     expect(stage.detectionMs).to.equal(7000);
     const request = { name: 'outage', title: 'it', from: 'nfs01', cause: 'none', outageMs: 3500 } as const;
     await stage.window(request, () => Promise.resolve());

@@ -7,6 +7,7 @@ import type { Stack } from '../../../../lab/stack.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { fakeLab } from '../../../fakes/lab.ts';
 import { fakeSpec, fakeStack, fakeWriters, heardProgress } from '../../../fakes/stack.ts';
+import { mainWorkload } from '../../../../lab/stack/lookups.ts';
 
 export interface Rig extends OpenStage {
   controller: AbortController;
@@ -43,7 +44,7 @@ export async function rig(
     stop: () => Promise.resolve(),
   };
   const progress = heardProgress();
-  const writers = [await fakeWriters(writer).startWriter(lab, 'sv01', spec.stack.workload({}), 0)];
+  const writers = [await fakeWriters(writer).startWriter(lab, 'sv01', mainWorkload(spec.stack, {}), 0)];
   const opened = openStage({ spec, lab, journal, observers, writers, progress, signal: controller.signal });
   return {
     ...opened,

@@ -59,11 +59,12 @@ function applications(given: Settings) {
     });
   };
   const settings = resolveSettings(heartbeatSarge, 'current', given);
-  const workload = () => ({ kind: 'nfs-append' as const, directory: root, intervalMs: 100 });
+  const workload = { kind: 'nfs-append' as const, directory: root, intervalMs: 100 };
+  const services = () => [{ ...heartbeatSarge.services(settings)[0], workload }] as const;
   const topology = { ...fakeTopology, nodes: fakeTopology.nodes.slice(0, 1) };
   return {
     settings,
-    running: applicationsOf({ ...lab, topology }, { ...heartbeatSarge, workload }, settings, nowMs),
+    running: applicationsOf({ ...lab, topology }, { ...heartbeatSarge, services }, settings, nowMs),
   };
 }
 
