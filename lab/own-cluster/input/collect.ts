@@ -1,11 +1,12 @@
 import { posix } from 'node:path';
-import { encodingOf } from '../../util/input/config-file.ts';
+import { decodeText } from '../../util/input/decode-text.ts';
 import { count, listed } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { joinKeepalived } from '../formats/keepalived-includes.ts';
 import { firstLineOf, unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
 import { byServer } from '../choose-sources.ts';
+import { linesInOtherEncoding } from './other-encoding.ts';
 import { compareSecrets, type ComparedSecret } from './compare-secrets.ts';
 import { entriesOf } from './entries.ts';
 import {
@@ -82,7 +83,11 @@ export async function collect(path: string): Promise<Collected> {
     at: firstLineOf(file),
     remedy: "Review this file yourself. To test the running cluster, use 'lab measure'.",
   }));
-  const unchecked = [...reactorGaps, ...(scripts?.unchecked ?? [])];
+  const unchecked = [
+    ...reactorGaps,
+    ...linesInOtherEncoding(collected.sources, texts),
+    ...(scripts?.unchecked ?? []),
+  ];
   return { ...collected, ...scripts, unchecked, secrets: comparedSecrets(collected.sources, texts) };
 }
 
@@ -237,13 +242,7 @@ async function readTexts(
   return { texts, links };
 }
 
-/**
- * Decodes a file. Falls back to Latin-1 for old files, and replaces the no-break spaces of text copied from a
- * web page.
- */
+/** Decodes a file, and replaces the no-break spaces of text that was copied from a web page. */
 function decoded(bytes: Buffer): string {
-  const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
-  return (text.includes('\ufffd') ? bytes.toString('latin1') : text)
-    .replace(/\r\n?/g, '\n')
-    .replaceAll('\u00a0', ' ');
+  return decodeText(bytes).replaceAll('\u00a0', ' ');
 }

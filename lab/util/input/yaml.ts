@@ -1,6 +1,7 @@
-import { LineCounter, isMap, isNode, isScalar, isSeq, parseDocument, type Document } from 'yaml';
+import { LineCounter, isMap, isNode, isScalar, isSeq, parseDocument, visit, type Document } from 'yaml';
 import type { z } from 'zod';
 import { UsageError, messageOf } from '../errors.ts';
+import { brokenCharacter } from './decode-text.ts';
 import { didYouMean } from './did-you-mean.ts';
 import { plainMessage } from './strict-schema.ts';
 
@@ -31,6 +32,7 @@ export function readYaml(
       `${file}, line ${lines.linePos(syntaxError.pos[0]).line}: ${syntaxError.message.split('\n')[0] ?? ''}`,
       'check the indentation, brackets and quotes there and in the line before',
     );
+  rejectBrokenCharacters(document, lines, file);
   const lineNumberOf: LineNumberOf = (path) => {
     const offset = offsetOf(document, path);
     return offset === undefined ? undefined : lines.linePos(offset).line;
@@ -45,6 +47,17 @@ export function readYaml(
     // toJS throws if an alias is undefined, or if aliases expand to a huge value.
     throw new UsageError(`${file}: ${messageOf(error)}`);
   }
+}
+
+/** @throws UsageError if a key or value has bytes of another encoding. In a comment, they do no harm. */
+function rejectBrokenCharacters(document: Document, lines: LineCounter, file: string): void {
+  visit(document, {
+    Scalar: (_key, scalar) => {
+      if (!String(scalar.value).includes(brokenCharacter)) return;
+      const { line } = lines.linePos(startOf(scalar) ?? 0);
+      throw new UsageError(`${file}, line ${line}: not encoded as UTF-8`, 'save it as UTF-8');
+    },
+  });
 }
 
 /**

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { readConfigFile } from '../../../../lab/util/input/config-file.ts';
+import { readYaml } from '../../../../lab/util/input/yaml.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
@@ -34,11 +35,10 @@ describe('a configuration file', () => {
     });
 
   for (const [how, content, message] of [
-    ['in another encoding', Buffer.from(`a: 1\r\n${text}`, 'latin1'), 'x.yaml, line 3: not encoded as UTF-8'],
     [
       'in UTF-16 without a byte-order mark',
       Buffer.from(text, 'utf16le'),
-      'x.yaml, line 1: not encoded as UTF-8',
+      'x.yaml contains NUL bytes, so it is not a text in UTF-8',
     ],
     ['that is empty', ' \r\n', 'x.yaml is empty'],
     [
@@ -51,6 +51,24 @@ describe('a configuration file', () => {
       const error = await failureOf(read(content));
       expect(error).to.be.instanceOf(UsageError);
       expect(error.message).to.equal(message);
+    });
+
+  const valueOfLatin1 = async (content: string) =>
+    readYaml((await read(Buffer.from(content, 'latin1'))) ?? '', 'x.yaml').value;
+
+  it('may have comments in Latin-1', async () => {
+    expect(await valueOfLatin1(`${text}name: a # café\n`)).to.deep.equal({
+      stack: 'heartbeat-sarge',
+      settings: { deadtime: 5 },
+      name: 'a',
+    });
+  });
+
+  for (const line of ['name: café', 'name: "a # café"', 'café: 1', 'name: [a, café]'])
+    it(`is refused with '${line}' in Latin-1`, async () => {
+      const error = await failureOf(valueOfLatin1(`${text}${line}\n`));
+      expect(error).to.be.instanceOf(UsageError);
+      expect(error.message).to.equal('x.yaml, line 5: not encoded as UTF-8');
     });
 
   it('may be absent', async () => {
