@@ -25,6 +25,7 @@ export const mayImport = {
   'lab/results/state': 'lab/results lab/util',
   'lab/software': 'lab/results lab/stack lab/stack.ts lab/util',
   'lab/explain': 'lab/results lab/results/state lab/software lab/util',
+  'lab/advice': 'lab/explain lab/own-cluster/audit lab/results lab/results/state lab/software lab/util',
   'lab/machines': 'lab/util',
   'lab/machines/platforms': 'lab/util',
   'lab/stack/plans': 'lab/util',
@@ -85,7 +86,7 @@ export const mayImport = {
   'lab/campaigns/nightly':
     'lab/machines/host lab/campaigns/nightly/regressions lab/machines lab/stack/plans lab/provider.ts lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts ' +
     'lab/store lab/util lab/campaigns/workers',
-  reports: 'lab/explain lab/own-cluster/audit lab/results lab/results/state lab/software lab/util',
+  reports: 'lab/advice lab/explain lab/own-cluster/audit lab/results lab/results/state lab/software lab/util',
 };
 const importers = ['lab/cli', 'test', 'bench'];
 const places = [...Object.keys(mayImport), ...importers].sort((a, b) => b.length - a.length);

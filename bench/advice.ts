@@ -1,4 +1,4 @@
-import { trials } from '../lab/results/advice/trials.ts';
+import { trials } from '../lab/advice/trials.ts';
 import { recordsOf } from './advice/run-series.ts';
 import { meanOf } from './advice/series.ts';
 import type { BenchRow } from './row.ts';

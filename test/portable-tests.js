@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 /** The parts of test/unit/ that need no programs, file modes, links or sockets of Linux. */
 const portable = [
+  'advice',
   'campaigns/nightly/regressions',
   'check.test.ts',
   'checks',

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { longestLockWait } from '../../lab/results/clients/lock-wait.ts';
 import { migratePhase } from '../../lab/store/migrations/older-details.ts';
 import { ClientResult, RunRecord } from '../../lab/results/record.ts';
-import type { Trial } from '../../lab/results/advice/trials.ts';
+import type { Trial } from '../../lab/advice/trials.ts';
 
 /** What advice needs of a record. */
 const SmallRecord = z.object({

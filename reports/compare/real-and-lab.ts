@@ -1,9 +1,9 @@
 import { phaseLabel } from '../../lab/results/phases.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
 import type { PhaseChange } from '../night/phases.ts';
-import { shortSeconds } from '../shared/figures.ts';
 import { seesOnlyClients } from '../run/measurement.ts';
 import { failoverOptionsOf } from '../../lab/results/clients/mount-options.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** Returns true if one run measured a real cluster, and the other one ran in a lab. */
 export const isRealBesideLab = (a: RunRecord, b: RunRecord): boolean =>

@@ -1,7 +1,7 @@
 import type { CellComparison, CellCounts, NightComparison } from './nights.ts';
 import type { Difference, RunComparison, RunSide, SecondsPair, WindowComparison } from './runs.ts';
 import { printable } from '../../lab/util/text/printable.ts';
-import { shortSeconds, signedPercent, signedSeconds } from '../shared/figures.ts';
+import { signedPercent, signedSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import type { PhaseChange } from '../night/phases.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
@@ -16,6 +16,7 @@ import {
   type Paint,
 } from '../shared/terminal-text.ts';
 import { realCluster } from '../../lab/results/host-class.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** Renders two runs or two nights side by side for a terminal. */
 export function renderComparison(comparison: RunComparison | NightComparison, options: Layout): string {

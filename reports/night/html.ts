@@ -9,8 +9,8 @@ import { knownFailureSection } from './page/known-failures.ts';
 import { nightStyle } from './page/style.ts';
 import { verdictWords, nightView, type CellView, type NightView } from './view.ts';
 import { badge, chartHeight, renderPage, table, nonBreaking, wallTime } from '../shared/page.ts';
-import { sum } from '../../lab/results/figures.ts';
-import { shortSeconds, signedPercent } from '../shared/figures.ts';
+import { sum, shortSeconds } from '../../lab/results/figures.ts';
+import { signedPercent } from '../shared/figures.ts';
 import { isVirtual } from '../../lab/results/host-class.ts';
 
 /** Renders a night as a self-contained page that links to the pages of its runs. */

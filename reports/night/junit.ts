@@ -1,7 +1,6 @@
 import type { NightReport } from '../../lab/results/nights/night-report.ts';
 import { counted } from '../../lab/util/text/counted.ts';
-import { sum } from '../../lab/results/figures.ts';
-import { shortSeconds } from '../shared/figures.ts';
+import { sum, shortSeconds } from '../../lab/results/figures.ts';
 import { errorList } from '../run/verdict.ts';
 import {
   verdictWords,

@@ -1,8 +1,9 @@
 import type { NightReport } from '../../lab/results/nights/night-report.ts';
-import { shortSeconds, signedPercent } from '../shared/figures.ts';
+import { signedPercent } from '../shared/figures.ts';
 import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { verdictWords, detailsOf, nightView, stallChange, type CellView, type NightView } from './view.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** Limits each section, because GitHub accepts at most 1 MiB for a job summary. */
 const maxSectionLines = 200;

@@ -1,6 +1,6 @@
 import type { NightReport } from '../../lab/results/nights/night-report.ts';
 import { printable } from '../../lab/util/text/printable.ts';
-import { shortSeconds, signedPercent } from '../shared/figures.ts';
+import { signedPercent } from '../shared/figures.ts';
 import {
   aligned,
   hanging,
@@ -13,6 +13,7 @@ import {
   type Style,
 } from '../shared/terminal-text.ts';
 import { verdictWords, detailsOf, nightView, stallChange, type CellView, type NightView } from './view.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 const bad: Style = ['bold', 'red'];
 const styles: Readonly<Record<keyof typeof verdictWords, Style>> = {

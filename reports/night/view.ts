@@ -6,8 +6,9 @@ import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { distributionOf } from '../../lab/util/statistics.ts';
 import { shownVerdict } from '../run/verdict.ts';
-import { shortSeconds, signedPercent, signedSeconds } from '../shared/figures.ts';
+import { signedPercent, signedSeconds } from '../shared/figures.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** One attempt at a run of a cell. */
 export type RunView = ReturnType<typeof runView>;

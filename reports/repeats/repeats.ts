@@ -3,10 +3,11 @@ import { summedByName } from '../../lab/results/phases.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
-import { countVerdicts, shownVerdict, isStallUnfinished } from '../run/verdict.ts';
+import { countVerdicts, shownVerdict } from '../run/verdict.ts';
 import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
+import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
 
 /** Runs of one scenario on one stack with the same settings, as a distribution. */
 export interface RepeatSummary extends Pick<RunRecord, 'stack' | 'edition' | 'scenario' | 'settings'> {

@@ -2,10 +2,10 @@ import { withImplied } from '../../lab/results/implied-settings.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
 import type { RepeatSummary, WindowSummary } from './repeats.ts';
 import { printable } from '../../lab/util/text/printable.ts';
-import { shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
 import { aligned, paragraphs, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** Renders repeated runs for a terminal: verdicts, then the distribution of each stall and its phases. */
 export function renderRepeats(summaries: readonly RepeatSummary[], options: Layout): string {

@@ -3,7 +3,7 @@ import type { RunRecord } from '../../lab/results/record.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { count, counted } from '../../lab/util/text/counted.ts';
 import { listed } from '../shared/figures.ts';
-import { mainOutage } from './stall-sentences.ts';
+import { mainOutage } from '../../lab/explain/main-outage.ts';
 
 /** Says so if the main outage of a measurement includes writes that succeeded; otherwise empty. */
 export function onAndOffSentence(record: RunRecord): string {

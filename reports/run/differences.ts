@@ -9,7 +9,7 @@ import { groupBy } from '../../lab/util/group-by.ts';
 import { printable } from '../../lab/util/text/printable.ts';
 import { moment } from '../shared/figures.ts';
 import { hanging, type Screen } from '../shared/terminal-text.ts';
-import { mainOutage } from './stall-sentences.ts';
+import { mainOutage } from '../../lab/explain/main-outage.ts';
 
 /**
  * What differs between an inspection and the healthy cluster. A difference need not be the cause of anything.

@@ -6,7 +6,7 @@ import type { StoryLine } from '../../lab/explain/story/story-line.ts';
 import type { Script, Statement } from '../../lab/results/cluster/twin-facts.ts';
 import { withoutTokens } from '../../lab/util/text/secrets.ts';
 import { packed, wrap } from '../shared/terminal-text.ts';
-import { mainOutage } from './stall-sentences.ts';
+import { mainOutage } from '../../lab/explain/main-outage.ts';
 
 /**
  * Quotes, in up to `height` lines, the user's scripts and resource definitions that are named in the outage

@@ -2,35 +2,34 @@ import { isClientTimer } from '../../lab/results/clients/client-timers.ts';
 import { timeoOf } from '../../lab/results/advice/tuning.ts';
 import { longestLockWait } from '../../lab/results/clients/lock-wait.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
-import { confirmedFindings, splitBrainAdvice, type ConfirmedFinding } from './findings.ts';
+import {
+  confirmedFindings,
+  splitBrainAdvice,
+  type ConfirmedFinding,
+} from '../../lab/advice/confirmed-findings.ts';
 import { includesRepairSentence } from './repair-sentences.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
 import { outagesOf } from '../../lab/explain/outages.ts';
 import { inspectionViewsOf, type InspectionView } from './differences.ts';
 import { headingOf } from './heading.ts';
-import { remediesOf, type ShownRemedy } from './remedies.ts';
+import { remediesOf, type ShownRemedy } from '../../lab/advice/remedies.ts';
 import {
   changesOf,
-  testedOnSentence,
   phasesWithoutAdvice,
   type Change,
   type PhasesWithoutAdvice,
-} from './changes.ts';
+} from '../../lab/advice/savings.ts';
 import { budgetSentences } from './explain/budget.ts';
 import { networkSentences, clientSentences, errorSentences, hostSentences } from './explain/meanwhile.ts';
 import { lockPartsOf, partsOf, type ExplainedPart } from './explain/parts.ts';
 import { isSurprising, predictionSentences } from './explain/prediction.ts';
 import { throughoutSentences } from './explain/throughout.ts';
 import { exactSeconds, moment, aboutSeconds, capitalised } from '../shared/figures.ts';
-import {
-  unavoidableStallSentence,
-  checksNotPassed,
-  shownVerdict,
-  isStallUnfinished,
-  verdictSentence,
-} from './verdict.ts';
+import { unavoidableStallSentence, checksNotPassed, shownVerdict, verdictSentence } from './verdict.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { measurementCaveats } from './measurement.ts';
+import { testedOnSentence } from './advice-lines.ts';
+import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
 
 /**
  * A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it

@@ -3,13 +3,13 @@ import { lockCauseOf } from '../../lab/explain/harms/lost-lock.ts';
 import { lossCauseOf } from '../../lab/explain/harms/lost-writes.ts';
 import { twoActiveOf } from '../../lab/explain/harms/two-active.ts';
 import { outagesOf } from '../../lab/explain/outages.ts';
-import { sum } from '../../lab/results/figures.ts';
+import { sum, shortSeconds } from '../../lab/results/figures.ts';
 import { lostOnlyOnDisk, replicaWithLostWrites } from '../../lab/results/clients/missing-writes.ts';
 import { hasLoss, type RunRecord } from '../../lab/results/record.ts';
 import { counted } from '../../lab/util/text/counted.ts';
-import { capitalised, shortSeconds } from '../shared/figures.ts';
-import { confirmedFindings } from './findings.ts';
-import { isOverLimit } from './stall-sentences.ts';
+import { capitalised } from '../shared/figures.ts';
+import { confirmedFindings } from '../../lab/advice/confirmed-findings.ts';
+import { isOverLimit } from '../../lab/explain/main-outage.ts';
 
 /**
  * Turns a clause into a sentence. Only common first words are capitalised, so that names of machines and

@@ -17,8 +17,8 @@ import { holderSection } from './html/lanes.ts';
 import { renderPage, nonBreaking, verdictBadge, wallTime } from '../shared/page.ts';
 import { headingOf, isFromSteps } from './heading.ts';
 import { cautionsOf } from './explain.ts';
-import { shortSeconds } from '../shared/figures.ts';
 import { measurementSection } from './html/measurement.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** Renders a run as a self-contained page. Everything but the filters works without JavaScript. */
 export function renderHtml(record: RunRecord): string {

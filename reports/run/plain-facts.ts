@@ -3,8 +3,9 @@ import { gapsOf } from '../../lab/results/clients/stalls-outside-windows.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { printable } from '../../lab/util/text/printable.ts';
 import { withoutSecrets } from '../../lab/util/text/secrets.ts';
-import { moment, shortSeconds } from '../shared/figures.ts';
+import { moment } from '../shared/figures.ts';
 import { paragraphs, screenOf, titled, wrap, type Layout } from '../shared/terminal-text.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** More events than this are left to record.json. */
 const maxEvents = 200;

@@ -6,7 +6,7 @@ import {
 import type { RunRecord, Window } from '../../lab/results/record.ts';
 import { gapsOfRun } from '../../lab/results/clients/stalls-outside-windows.ts';
 import { loopUntilRepair } from '../../lab/explain/loops/loop-at-repair.ts';
-import { shortSeconds } from '../shared/figures.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 /**
  * Says when lab stepped in during an outage, and what its repair achieved; empty if no client was waiting for

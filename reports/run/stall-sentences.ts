@@ -1,53 +1,16 @@
-import { highest, sum } from '../../lab/results/figures.ts';
+import { highest, sum, shortSeconds } from '../../lab/results/figures.ts';
 import { secondsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
 import { maxStallIn, worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
-import { limitOutsideWindows, toleratedSeconds } from '../../lab/results/clients/stalls-outside-windows.ts';
-import { historyOf } from '../../lab/results/state/history.ts';
-import { secondsWithoutSafeServer } from '../../lab/results/state/owed-service.ts';
+import { toleratedSeconds } from '../../lab/results/clients/stalls-outside-windows.ts';
 import { becauseOf, causeKey, outagesOf, type Outage } from '../../lab/explain/outages.ts';
 import { phaseNameOf } from '../../lab/explain/phases.ts';
 import type { StallPart } from '../../lab/explain/divide-stall.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { counted } from '../../lab/util/text/counted.ts';
-import { listed, moment, shortSeconds } from '../shared/figures.ts';
+import { listed, moment } from '../shared/figures.ts';
 import { seesOnlyClients } from './measurement.ts';
-
-/**
- * The checks that limit a stall. `stall-when-owed` does not count the time in which no server could have
- * served safely.
- */
-export const stallChecks = ['stall-within-budget', 'stall-when-owed'];
-
-export const failedStallCheck = ({ checks }: RunRecord): boolean =>
-  checks.some(({ name, verdict }) => verdict === 'fail' && stallChecks.includes(name));
-
-/**
- * Returns the outage that a report is mainly about: the longest one that exceeded its limit, or else the
- * longest.
- */
-export function mainOutage(record: RunRecord): Outage | undefined {
-  const rank = (outage: Outage): number => Number(isOverLimit(outage, record));
-  return outagesOf(record).toSorted((a, b) => rank(b) - rank(a) || b.seconds - a.seconds)[0];
-}
-
-/** Returns the stall limit that applies to an outage; undefined if no window measured that outage. */
-function budgetOf(outage: Outage, { windows }: RunRecord): Window['budget'] | undefined {
-  const { client, startMs, endMs, open } = outage;
-  const overlapsOutage = (stall: Window['stalls'][number]): boolean =>
-    stall.client === client && stall.startMs < endMs && stall.endMs > startMs;
-  const window =
-    windows.find((each) => each.stalls.some(overlapsOutage)) ??
-    windows.find((each) => !open && each.startMs <= endMs && endMs <= each.endMs);
-  return window?.stalls.find((stall) => stall.client === client)?.budget ?? window?.budget;
-}
-
-export function isOverLimit(outage: Outage, record: RunRecord): boolean {
-  if (!failedStallCheck(record)) return false;
-  return record.checks.some(({ name }) => name === 'stall-when-owed')
-    ? outage.seconds - secondsWithoutSafeServer(historyOf(record), outage) > (maxStallIn(record) ?? Infinity)
-    : outage.seconds > (budgetOf(outage, record)?.seconds ?? limitOutsideWindows(record));
-}
+import { failedStallCheck, mainOutage, budgetOf } from '../../lab/explain/main-outage.ts';
 
 /**
  * Returns the length of an outage. If the outage never ended, or lab had to step in, that is only a lower

@@ -11,8 +11,9 @@ import { groupBy } from '../../lab/util/group-by.ts';
 import { printable } from '../../lab/util/text/printable.ts';
 import { moment } from '../shared/figures.ts';
 import { hanging, type Screen } from '../shared/terminal-text.ts';
-import { failedStallCheck, lengthOf, mainOutage } from './stall-sentences.ts';
+import { lengthOf } from './stall-sentences.ts';
 import { seesOnlyClients } from './measurement.ts';
+import { failedStallCheck, mainOutage } from '../../lab/explain/main-outage.ts';
 
 /** The story of an outage: its timeline of events, as reports show it. */
 export interface Story {

@@ -4,8 +4,8 @@ import { hasLoss, onlyConnects, worstOf, writesData, type RunRecord } from '../.
 import type { Script } from '../../lab/results/cluster/twin-facts.ts';
 import { count } from '../../lab/util/text/counted.ts';
 import { printable } from '../../lab/util/text/printable.ts';
-import { sum } from '../../lab/results/figures.ts';
-import { aboutSeconds, listed, shortSeconds } from '../shared/figures.ts';
+import { sum, shortSeconds } from '../../lab/results/figures.ts';
+import { aboutSeconds, listed } from '../shared/figures.ts';
 import {
   aligned,
   hanging,
@@ -18,16 +18,16 @@ import {
   type Screen,
   type Style,
 } from '../shared/terminal-text.ts';
-import { changesOf, type Change } from './changes.ts';
-import { commandToTry } from './command-to-try.ts';
+import { changesOf, type Change } from '../../lab/advice/savings.ts';
+import { commandToTry } from '../../lab/advice/command-to-try.ts';
 import { differenceLines, inspectionViewsOf } from './differences.ts';
 import { headingOf, isFromSteps } from './heading.ts';
 import { loadLines } from './load.ts';
-import { remediesOf, remedyLines } from './remedies.ts';
+import { remediesOf } from '../../lab/advice/remedies.ts';
 import { excerptLines } from './excerpts.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
-import { confirmedFindings, findingLines, splitBrainAdvice } from './findings.ts';
-import { failedStallCheck, mainOutage, stallIn } from './stall-sentences.ts';
+import { confirmedFindings, splitBrainAdvice } from '../../lab/advice/confirmed-findings.ts';
+import { stallIn } from './stall-sentences.ts';
 import { essentialHeight, storiesOf, renderStory, type Story } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
 import {
@@ -38,6 +38,8 @@ import {
   verdictSentences,
 } from './verdict.ts';
 import { measurementCaveats, seesOnlyClients } from './measurement.ts';
+import { remedyLines, findingLines } from './advice-lines.ts';
+import { failedStallCheck, mainOutage } from '../../lab/explain/main-outage.ts';
 
 /**
  * The target height of the report. With the four lines after it, that fills a screen of 30 lines. A long

@@ -18,8 +18,8 @@ import { runOf } from '../../lab/explain/evidence/run.ts';
 import { outagesOf } from '../../lab/explain/outages.ts';
 import { happeningsOf } from '../../lab/explain/story/happenings.ts';
 import { isTrouble, topicOf, type StoryLine } from '../../lab/explain/story/story-line.ts';
-import { sum } from '../../lab/results/figures.ts';
-import { listed, shortSeconds } from '../shared/figures.ts';
+import { sum, shortSeconds } from '../../lab/results/figures.ts';
+import { listed } from '../shared/figures.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
 import { loopSentences, steppedInSentence } from './repair-sentences.ts';
@@ -27,15 +27,9 @@ import { storiesOf } from './story.ts';
 import { harmSentences, sentence, twoActiveSeconds } from './harm-sentences.ts';
 import { healthyStatusSentence, onAndOffSentence } from './client-answers.ts';
 import { loadSentences } from './load.ts';
-import {
-  isOverLimit,
-  failedStallCheck,
-  limitSentence,
-  mainOutage,
-  stallChecks,
-  stallSentences,
-} from './stall-sentences.ts';
+import { limitSentence, stallSentences } from './stall-sentences.ts';
 import { takeoverSentence } from './measurement.ts';
+import { isOverLimit, failedStallCheck, mainOutage, stallChecks } from '../../lab/explain/main-outage.ts';
 
 type Judged = Pick<RunRecord, 'verdict' | 'broken'>;
 
@@ -215,11 +209,6 @@ export function unavoidableStallSentence(window: Window, record: Pick<RunRecord,
  */
 export function brokenDetail(record: RunRecord): string[] {
   return (record.broken ?? '').split('\n').slice(1);
-}
-
-/** Returns true if the client with the longest stall had not resumed writing when the window ended. */
-export function isStallUnfinished(window: Window): boolean {
-  return window.stalls.some((stall) => stall.client === window.worst && stall.open);
 }
 
 /**

@@ -3,15 +3,16 @@ import { phaseLabel } from '../../lab/results/phases.ts';
 import { count, counted } from '../../lab/util/text/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
 import { summariseRepeats, type RepeatSummary } from '../repeats/repeats.ts';
-import { changesOf, testedOnSentence } from '../run/changes.ts';
+import { changesOf } from '../../lab/advice/savings.ts';
 import { changeTable } from '../run/html/changes.ts';
 import { shownVerdict } from '../run/verdict.ts';
-import { sum } from '../../lab/results/figures.ts';
-import { aboutSeconds, capitalised, shortSeconds } from '../shared/figures.ts';
+import { sum, shortSeconds } from '../../lab/results/figures.ts';
+import { aboutSeconds, capitalised } from '../shared/figures.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
 import { reasonsOf, runsSentence, stallsOf, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { relativeUrl, renderPage, table, nonBreaking, verdictBadge } from '../shared/page.ts';
+import { testedOnSentence } from '../run/advice-lines.ts';
 
 const runsStyle = `
 @media (min-width:46rem){.stalls td:last-child{width:55%}}

@@ -3,8 +3,9 @@ import { worstOf, type RunRecord, type Window, type Verdict } from '../../lab/re
 import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
 import { stallsOutside } from '../../lab/results/clients/stalls-outside-windows.ts';
 import { counted } from '../../lab/util/text/counted.ts';
-import { shortSeconds } from '../shared/figures.ts';
-import { countVerdicts, isStallUnfinished } from '../run/verdict.ts';
+import { countVerdicts } from '../run/verdict.ts';
+import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** A run in a report of several runs. */
 export interface ListedRun {

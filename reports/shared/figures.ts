@@ -1,10 +1,6 @@
-export const verdictSigns = { pass: '✓', fail: '✕', unknown: '?' };
+import { shortSeconds } from '../../lab/results/figures.ts';
 
-/** A length of time for prose: `240 ms`, `28.4 s`, `152 s`. */
-export function shortSeconds(seconds: number): string {
-  if (Math.round(seconds * 1000) < 1000) return `${Math.round(seconds * 1000)} ms`;
-  return `${seconds < 99.95 ? seconds.toFixed(1) : seconds.toFixed(0)} s`;
-}
+export const verdictSigns = { pass: '✓', fail: '✕', unknown: '?' };
 
 /** An estimate: `5 s`, `0.8 s`. */
 export function aboutSeconds(seconds: number): string {

@@ -1,6 +1,6 @@
 import { phaseLabel } from '../../lab/results/phases.ts';
-import { shortSeconds } from '../shared/figures.ts';
 import type { Sweep, SweptWindow } from './sweep.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 export const differingPhasesTitle = 'Phases that differ (medians)';
 

@@ -4,10 +4,11 @@ import { differingPhases, differingPhasesTitle } from './differing-phases.ts';
 import { sweepTitle, type Sweep, type SweptCell, type SweptWindow } from './sweep.ts';
 import { figureCells } from './text.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
-import { roundSeconds, shortSeconds } from '../shared/figures.ts';
+import { roundSeconds } from '../shared/figures.ts';
 import { timeTicks } from '../shared/chart-axis.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { chartHeight, chartWidth, renderPage, table, valueAxis, valueTable } from '../shared/page.ts';
+import { shortSeconds } from '../../lab/results/figures.ts';
 
 export function renderSweepHtml(sweep: Sweep): string {
   const runs = sweep.cells.flatMap((cell) => cell.runs);

@@ -4,10 +4,11 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { standingOf, type Standing } from '../run/explain/prediction.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
-import { countVerdicts, shownVerdict, isStallUnfinished } from '../run/verdict.ts';
+import { countVerdicts, shownVerdict } from '../run/verdict.ts';
 import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { seedsOf, summarisePhases, type PhaseSummary } from '../repeats/repeats.ts';
+import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
 
 type Value = string | number | boolean;
 

@@ -1,6 +1,5 @@
 import { printable } from '../../lab/util/text/printable.ts';
-import { sum } from '../../lab/results/figures.ts';
-import { shortSeconds } from '../shared/figures.ts';
+import { sum, shortSeconds } from '../../lab/results/figures.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
 import { differingPhases, differingPhasesTitle } from './differing-phases.ts';
 import { sweepTitle, type Sweep, type SweptWindow } from './sweep.ts';

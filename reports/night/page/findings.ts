@@ -1,5 +1,5 @@
-import { sum } from '../../../lab/results/figures.ts';
-import { exactSeconds, shortSeconds, signedPercent, signedSeconds } from '../../shared/figures.ts';
+import { sum, shortSeconds } from '../../../lab/results/figures.ts';
+import { exactSeconds, signedPercent, signedSeconds } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/text/counted.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { verdictWords, findingWords, runName, type CellView, type NightView, type RunView } from '../view.ts';

@@ -1,8 +1,8 @@
 import { phaseLabel } from '../../../lab/results/phases.ts';
 import { hasLimit, maxStallIn, type Window } from '../../../lab/results/record.ts';
-import { sum } from '../../../lab/results/figures.ts';
-import { listed, percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
-import { isStallUnfinished } from '../verdict.ts';
+import { sum, shortSeconds } from '../../../lab/results/figures.ts';
+import { listed, percent, roundSeconds } from '../../shared/figures.ts';
+import { isStallUnfinished } from '../../../lab/results/clients/window-stall.ts';
 
 /**
  * Compares the stall with its budget, and each group of phases with the terms of the budget that cover those

@@ -1,8 +1,9 @@
 import type { RunRecord, Window, ClientResult } from '../../../lab/results/record.ts';
 import { eventsDuring, type TimelineEvent } from '../../../lab/results/events/timeline.ts';
-import { listed, moment, percent, shortSeconds, times } from '../../shared/figures.ts';
+import { listed, moment, percent, times } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/text/counted.ts';
 import { groupBy } from '../../../lab/util/group-by.ts';
+import { shortSeconds } from '../../../lab/results/figures.ts';
 
 /** What each client sent while it waited, and what its kernel logged. */
 export function networkSentences(window: Window, { events }: RunRecord): string[] {

@@ -5,9 +5,11 @@ import type { LockWait } from '../../../lab/results/clients/lock-wait.ts';
 import type { RunRecord, Window } from '../../../lab/results/record.ts';
 import { eventsDuring } from '../../../lab/results/events/timeline.ts';
 import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
-import { exactSeconds, listed, shortSeconds } from '../../shared/figures.ts';
-import { retriesIn } from '../estimated-stall.ts';
+import { exactSeconds, listed } from '../../shared/figures.ts';
+import { retriesIn } from '../../../lab/advice/estimated-stall.ts';
 import { phaseParts, unattributed, type PhasePart } from '../phase-parts.ts';
+import { expectsNoTakeover } from '../../../lab/results/clients/window-stall.ts';
+import { shortSeconds } from '../../../lab/results/figures.ts';
 
 /** Frames that follow each other within this time belong to one attempt. */
 const sameAttemptSeconds = 0.1;
@@ -93,14 +95,6 @@ function noteOf({ name, governedBy, setting }: PhasePart): string {
   if (governedBy === undefined) return '';
   if (name !== 'detect') return governedBy;
   return `${governedBy}, ${setting === 'token' ? 'then consensus' : 'counted from the last heartbeat'}`;
-}
-
-/**
- * True if the service was not expected to move. The whole stall is then a single phase: `write`, or
- * `reconnect` in older records.
- */
-export function expectsNoTakeover({ phases }: Pick<Window, 'phases'>): boolean {
-  return phases.length === 1 && ['write', 'reconnect'].includes(phases[0]?.name ?? '');
 }
 
 /** A stall shorter than this is treated as normal write latency, and is not explained. */

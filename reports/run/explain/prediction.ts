@@ -1,7 +1,7 @@
 import type { Window } from '../../../lab/results/record.ts';
-import { shortSeconds } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/text/counted.ts';
 import { ordinaryWriteSeconds } from './parts.ts';
+import { shortSeconds } from '../../../lab/results/figures.ts';
 
 /**
  * How a stall compares with its prediction. The floor is the shortest stall that the timers allow; the band

@@ -1,8 +1,8 @@
-import { testedOnSentence, type Change } from '../changes.ts';
+import type { Change } from '../../../lab/advice/savings.ts';
 import type { Explanation, ExplainedWindow } from '../explain.ts';
 import { phaseLabel } from '../../../lab/results/phases.ts';
 import { printable } from '../../../lab/util/text/printable.ts';
-import { aboutSeconds, capitalised, listed, shortSeconds } from '../../shared/figures.ts';
+import { aboutSeconds, capitalised, listed } from '../../shared/figures.ts';
 import {
   hanging,
   paragraphs,
@@ -14,10 +14,10 @@ import {
   type Screen,
 } from '../../shared/terminal-text.ts';
 import { differenceLines } from '../differences.ts';
-import { remedyLines } from '../remedies.ts';
-import { findingLines } from '../findings.ts';
 import { timelineLines, type StoryRow } from '../story.ts';
 import { ordinaryWriteSeconds, type ExplainedPart } from './parts.ts';
+import { remedyLines, findingLines, testedOnSentence } from '../advice-lines.ts';
+import { shortSeconds } from '../../../lab/results/figures.ts';
 
 interface ExplainScreen extends Screen {
   /** Show what was observed, and by whom. */

@@ -1,6 +1,7 @@
 import type { RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
-import { listed, moment, shortSeconds } from '../../shared/figures.ts';
+import { listed, moment } from '../../shared/figures.ts';
 import { overlapsOf } from '../../../lab/results/cluster/overlaps.ts';
+import { shortSeconds } from '../../../lab/results/figures.ts';
 
 /** The things that only one server should hold at a time, in the order in which they are reported. */
 export const holdingKinds = ['address', 'announcement', 'service', 'replica'] as const;

@@ -1,10 +1,11 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { aboutSeconds, capitalised } from '../../shared/figures.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
-import { changesOf, testedOnSentence, type Change } from '../changes.ts';
-import { confirmedFindings, splitBrainAdvice } from '../findings.ts';
-import { remediesOf } from '../remedies.ts';
+import { changesOf, type Change } from '../../../lab/advice/savings.ts';
+import { confirmedFindings, splitBrainAdvice } from '../../../lab/advice/confirmed-findings.ts';
+import { remediesOf } from '../../../lab/advice/remedies.ts';
 import { nonBreaking } from '../../shared/page.ts';
+import { testedOnSentence } from '../advice-lines.ts';
 
 /** Renders the confirmed audit findings and the suggested changes, each with its saving, reason and risk. */
 export function changeSection(record: RunRecord): Html {

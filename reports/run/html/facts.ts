@@ -2,7 +2,7 @@ import { lacksReplicas } from '../../../lab/results/cluster/twin-facts.ts';
 import { listMissingWrites } from '../../../lab/results/clients/missing-writes.ts';
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
-import { moment, shortSeconds } from '../../shared/figures.ts';
+import { moment } from '../../shared/figures.ts';
 import { count, counted } from '../../../lab/util/text/counted.ts';
 import { groupBy } from '../../../lab/util/group-by.ts';
 import { errorList } from '../verdict.ts';
@@ -10,6 +10,7 @@ import { h, type Content, type Html } from '../../shared/html.ts';
 import { midWriteSentence, throughputsOf } from '../load.ts';
 import { stallIn } from '../stall-sentences.ts';
 import { collapsible, relativeUrl, table, valueTable, verdictBadge } from '../../shared/page.ts';
+import { shortSeconds } from '../../../lab/results/figures.ts';
 
 const maxErrorRows = 40;
 

@@ -1,5 +1,5 @@
 import type { ClientResult, RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
-import { moment, shortSeconds } from '../../shared/figures.ts';
+import { moment } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/text/counted.ts';
 import { timeLabel, timeTicks } from '../../shared/chart-axis.ts';
 import { overlapsOf } from '../../../lab/results/cluster/overlaps.ts';
@@ -8,6 +8,7 @@ import { historyOf, periodsOf } from '../../../lab/results/state/history.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { delaySentences, holdingKinds } from '../explain/throughout.ts';
 import { nonBreaking } from '../../shared/page.ts';
+import { shortSeconds } from '../../../lab/results/figures.ts';
 
 interface Span {
   fromMs: number;

@@ -1,12 +1,13 @@
 import { withStallsUntilRepair } from '../../../lab/results/clients/final-repair.ts';
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
-import { latency, moment, shortSeconds } from '../../shared/figures.ts';
+import { latency, moment } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/text/counted.ts';
 import { decadeLabel, logAxis, timeTicks, type LogAxis } from '../../shared/chart-axis.ts';
 import { h, inlineJson, type Html } from '../../shared/html.ts';
 import { timeAxisLane, failingLane, overlapLanes, runLanes, serverLanes, writesEndMs } from './lanes.ts';
 import { pointsOf, thinned, type Point } from './points.ts';
 import { chartHeight, chartWidth } from '../../shared/page.ts';
+import { shortSeconds } from '../../../lab/results/figures.ts';
 
 /** The most operations that are drawn for a client. If there are more, only the extremes are kept. */
 const maxPoints = 2400;

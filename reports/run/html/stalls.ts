@@ -6,12 +6,13 @@ import { isSurprising, predictionLine } from '../explain/prediction.ts';
 import { exactSeconds, percent, roundSeconds } from '../../shared/figures.ts';
 import { phaseParts, type PhasePart } from '../phase-parts.ts';
 import { includesRepairSentence } from '../repair-sentences.ts';
-import { unavoidableStallSentence, isStallUnfinished } from '../verdict.ts';
+import { unavoidableStallSentence } from '../verdict.ts';
 import { timeTicks } from '../../shared/chart-axis.ts';
 import { h, type Html } from '../../shared/html.ts';
 import { inspectionViewsOf } from '../differences.ts';
 import { storiesOf } from '../story.ts';
 import { table, nonBreaking } from '../../shared/page.ts';
+import { isStallUnfinished } from '../../../lab/results/clients/window-stall.ts';
 
 /**
  * Renders the stall of each window as a bar divided into phases, with the event that ended each phase and the

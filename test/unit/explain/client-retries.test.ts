@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { retriesOf } from '../../../lab/explain/client-retries.ts';
 import type { Window } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
-import { retriesIn } from '../../../reports/run/estimated-stall.ts';
+import { retriesIn } from '../../../lab/advice/estimated-stall.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { eventAt, phasesIn } from '../../fixtures/one-stall.ts';
 

@@ -13,13 +13,13 @@ import { groupBy } from '../../../../lab/util/group-by.ts';
 import { explain } from '../../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
-import { mainOutage } from '../../../../reports/run/stall-sentences.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
 import { verdictSentence } from '../../../../reports/run/verdict.ts';
 import { csvOf, summaryColumns } from '../../../../reports/shared/csv.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
 import { causes } from '../../../fixtures/gallery/causes.ts';
 import { expectGolden } from '../../../golden.ts';
+import { mainOutage } from '../../../../lab/explain/main-outage.ts';
 
 const layout = { colour: false, width: 100 };
 

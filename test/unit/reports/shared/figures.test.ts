@@ -1,13 +1,7 @@
 import { expect } from 'chai';
-import {
-  exactSeconds,
-  latency,
-  moment,
-  percent,
-  roundSeconds,
-  shortSeconds,
-} from '../../../../reports/shared/figures.ts';
+import { exactSeconds, latency, moment, percent, roundSeconds } from '../../../../reports/shared/figures.ts';
 import { count } from '../../../../lab/util/text/counted.ts';
+import { shortSeconds } from '../../../../lab/results/figures.ts';
 
 describe('figures', () => {
   it('tells lengths of time by their size', () => {

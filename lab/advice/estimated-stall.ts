@@ -1,7 +1,7 @@
-import { isClientTimer, retriesBy } from '../../lab/results/clients/client-timers.ts';
-import type { Phase, RunRecord, Window } from '../../lab/results/record.ts';
-import type { Detection } from '../../lab/results/advice/tuning.ts';
-import { sum } from '../../lab/results/figures.ts';
+import { isClientTimer, retriesBy } from '../results/clients/client-timers.ts';
+import type { Phase, RunRecord, Window } from '../results/record.ts';
+import type { Detection } from '../results/advice/tuning.ts';
+import { sum } from '../results/figures.ts';
 
 /** Returns the retry times of the client that stalled longest, in seconds since its stall began. */
 export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']): number[] {

@@ -1,14 +1,14 @@
-import type { FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
-import type { EventKind } from '../../lab/results/events/event-kinds.ts';
-import { movesOf, overlapsOf } from '../../lab/results/cluster/overlaps.ts';
-import type { RunRecord, HoldingPeriod } from '../../lab/results/record.ts';
-import { isPrimary, reachesData, runningServers } from '../../lab/results/state/cluster-state.ts';
-import { periodsOf } from '../../lab/results/state/history.ts';
-import { runOf } from '../../lab/explain/evidence/run.ts';
-import { lockCauseOf } from '../../lab/explain/harms/lost-lock.ts';
-import { lossCauseOf } from '../../lab/explain/harms/lost-writes.ts';
-import { outagesOf } from '../../lab/explain/outages.ts';
-import { isCrash } from '../../lab/results/events/fault-effects.ts';
+import type { FindingId } from '../own-cluster/audit/catalogue.ts';
+import type { EventKind } from '../results/events/event-kinds.ts';
+import { movesOf, overlapsOf } from '../results/cluster/overlaps.ts';
+import type { RunRecord, HoldingPeriod } from '../results/record.ts';
+import { isPrimary, reachesData, runningServers } from '../results/state/cluster-state.ts';
+import { periodsOf } from '../results/state/history.ts';
+import { runOf } from '../explain/evidence/run.ts';
+import { lockCauseOf } from '../explain/harms/lost-lock.ts';
+import { lossCauseOf } from '../explain/harms/lost-writes.ts';
+import { outagesOf } from '../explain/outages.ts';
+import { isCrash } from '../results/events/fault-effects.ts';
 
 /** A working cluster reacts to a failure within this time of detecting it. */
 const reactionMs = 10_000;

@@ -1,4 +1,4 @@
-import type { Tuning } from './tuning.ts';
+import type { Tuning } from '../results/advice/tuning.ts';
 
 /**
  * The measured effect of a piece of advice: five runs in virtual time without the change, and the same five

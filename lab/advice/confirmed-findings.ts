@@ -1,10 +1,8 @@
-import { isFindingId } from '../../lab/own-cluster/audit/catalogue.ts';
-import { runOf } from '../../lab/explain/evidence/run.ts';
-import { serverAt } from '../../lab/explain/evidence/states.ts';
-import type { RunRecord } from '../../lab/results/record.ts';
-import type { KeptFinding } from '../../lab/results/cluster/twin-facts.ts';
-import { printable } from '../../lab/util/text/printable.ts';
-import { hanging } from '../shared/terminal-text.ts';
+import { isFindingId } from '../own-cluster/audit/catalogue.ts';
+import { runOf } from '../explain/evidence/run.ts';
+import { serverAt } from '../explain/evidence/states.ts';
+import type { RunRecord } from '../results/record.ts';
+import type { KeptFinding } from '../results/cluster/twin-facts.ts';
 import { commandToTry } from './command-to-try.ts';
 import { evidence, factsOf } from './finding-evidence.ts';
 
@@ -43,21 +41,6 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
     remedy,
     ...(n === lastWithSetting && tryIt !== undefined && { tryIt }),
   }));
-}
-
-/**
- * Renders findings for a terminal. The "Try it" command comes last, and is not wrapped, so that it can be
- * copied.
- */
-export function findingLines(found: readonly ConfirmedFinding[], width: number): string[] {
-  const indent = ' '.repeat(Math.max(0, ...found.map(({ place }) => printable(place).length)) + 2);
-  return [
-    ...found.flatMap(({ id, place, message, remedy }) => [
-      ...hanging(printable(place).padEnd(indent.length), `${id}: ${message}`, width),
-      ...hanging(indent, remedy, width),
-    ]),
-    ...found.flatMap(({ tryIt }) => (tryIt === undefined ? [] : `${indent}Try it: ${printable(tryIt)}`)),
-  ];
 }
 
 /**

@@ -1,16 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
-import { withEffectsOfName } from '../../../../lab/store/migrations/older-effects.ts';
-import { withDetails } from '../../../../lab/software/event-details.ts';
-import type { EventKind } from '../../../../lab/results/events/event-kinds.ts';
-import { type RunRecord, type HoldingPeriod } from '../../../../lab/results/record.ts';
-import { galleryRun } from '../../../fixtures/gallery.ts';
-import { parseRecord } from '../../../fixtures/kept-records.ts';
-import type { KeptFinding } from '../../../../lab/results/cluster/twin-facts.ts';
-import { evidence } from '../../../../reports/run/finding-evidence.ts';
-import { confirmedFindings, findingLines, splitBrainAdvice } from '../../../../reports/run/findings.ts';
-import { harmSentences } from '../../../../reports/run/harm-sentences.ts';
+import { withEffectsOfName } from '../../../lab/store/migrations/older-effects.ts';
+import { withDetails } from '../../../lab/software/event-details.ts';
+import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
+import { type RunRecord, type HoldingPeriod } from '../../../lab/results/record.ts';
+import { galleryRun } from '../../fixtures/gallery.ts';
+import { parseRecord } from '../../fixtures/kept-records.ts';
+import type { KeptFinding } from '../../../lab/results/cluster/twin-facts.ts';
+import { evidence } from '../../../lab/advice/finding-evidence.ts';
+import { confirmedFindings, splitBrainAdvice } from '../../../lab/advice/confirmed-findings.ts';
+import { harmSentences } from '../../../reports/run/harm-sentences.ts';
+import { findingLines } from '../../../reports/run/advice-lines.ts';
 
 const real = (name: string): RunRecord =>
   parseRecord(

@@ -1,9 +1,7 @@
-import { twoActiveOf } from '../../lab/explain/harms/two-active.ts';
-import type { RunRecord } from '../../lab/results/record.ts';
-import { printable } from '../../lab/util/text/printable.ts';
-import { wrap } from '../shared/terminal-text.ts';
+import { twoActiveOf } from '../explain/harms/two-active.ts';
+import type { RunRecord } from '../results/record.ts';
 import { commandToTry } from './command-to-try.ts';
-import { mainOutage } from './stall-sentences.ts';
+import { mainOutage } from '../explain/main-outage.ts';
 
 /** What to do about a cause of the main outage, or of two active servers. */
 export interface ShownRemedy {
@@ -23,13 +21,4 @@ export function remediesOf(record: RunRecord): ShownRemedy[] {
       const tryIt = set && commandToTry(record, set);
       return { ...remedy, ...(tryIt !== undefined && { tryIt }) };
     });
-}
-
-/** A command is not wrapped, so that it can be copied. */
-export function remedyLines(remedies: readonly ShownRemedy[], width: number): string[] {
-  return remedies.flatMap(({ text, command, tryIt }) => [
-    ...wrap(text, width),
-    ...(command === undefined ? [] : [`  ${printable(command)}`]),
-    ...(tryIt === undefined ? [] : [`Try it: ${printable(tryIt)}`]),
-  ]);
 }

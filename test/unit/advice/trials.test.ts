@@ -1,8 +1,9 @@
 import { expect } from 'chai';
 import { mean } from 'simple-statistics';
-import { meanOf, measures, readSeries, type SmallRecord } from '../../../../bench/advice/series.ts';
-import { trials, type Trial } from '../../../../lab/results/advice/trials.ts';
-import { changesOf, testedOnSentence } from '../../../../reports/run/changes.ts';
+import { meanOf, measures, readSeries, type SmallRecord } from '../../../bench/advice/series.ts';
+import { trials, type Trial } from '../../../lab/advice/trials.ts';
+import { changesOf } from '../../../lab/advice/savings.ts';
+import { testedOnSentence } from '../../../reports/run/advice-lines.ts';
 
 /** Returns how the runs contradict the advice that `lab` gives for those before the change. */
 function contradictions(

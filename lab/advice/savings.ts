@@ -1,7 +1,7 @@
-import { longestLockWait, type LockWait } from '../../lab/results/clients/lock-wait.ts';
-import { phaseLabel } from '../../lab/results/phases.ts';
-import { hasLoss, type Losses, type Phase, type RunRecord, type Window } from '../../lab/results/record.ts';
-import { trialOf, type Trial } from '../../lab/results/advice/trials.ts';
+import { longestLockWait, type LockWait } from '../results/clients/lock-wait.ts';
+import { phaseLabel } from '../results/phases.ts';
+import { hasLoss, type Losses, type Phase, type RunRecord, type Window } from '../results/record.ts';
+import { trialOf, type Trial } from './trials.ts';
 import {
   addressLast,
   newerNfs,
@@ -10,15 +10,13 @@ import {
   shorterGrace,
   timeoTuning,
   type Tuning,
-} from '../../lab/results/advice/tuning.ts';
-import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
-import { highest, sum } from '../../lab/results/figures.ts';
-import { shortSeconds } from '../shared/figures.ts';
+} from '../results/advice/tuning.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
+import { highest, sum, shortSeconds } from '../results/figures.ts';
 import { savedByDetection } from './estimated-stall.ts';
-import { expectsNoTakeover } from './explain/parts.ts';
-import { isStallUnfinished } from './verdict.ts';
-import { overlapsOf } from '../../lab/results/cluster/overlaps.ts';
-import { changedLines } from '../../lab/results/cluster/twin-facts.ts';
+import { overlapsOf } from '../results/cluster/overlaps.ts';
+import { changedLines } from '../results/cluster/twin-facts.ts';
+import { isStallUnfinished, expectsNoTakeover } from '../results/clients/window-stall.ts';
 
 /** A change of a setting that would have shortened a wait. */
 export interface Change extends Pick<Tuning, 'reason' | 'risk' | 'source'> {
@@ -281,14 +279,4 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Advic
     ),
   );
   return changes;
-}
-
-/** Says how a piece of advice was tested, or that it was not. */
-export function testedOnSentence({ trial, change }: Pick<Change, 'trial' | 'change'>): string {
-  if (trial === null) return 'Not tested.';
-  const { stack, measure, before, after, set } = trial;
-  const figures =
-    measure === 'EACCES errors' ? `${before} to ${after}` : `${before.toFixed(1)} to ${after.toFixed(1)} s`;
-  const otherValues = set.join(' ') === change ? '' : ` with ${set.join(' ')}`;
-  return `Tested on ${stack}${otherValues}: ${measure} from ${figures}.`;
 }

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
-import { timeoTuning } from '../../../../lab/results/advice/tuning.ts';
-import { type RunRecord } from '../../../../lab/results/record.ts';
-import { changesOf, phasesWithoutAdvice } from '../../../../reports/run/changes.ts';
-import { recordWithOpenStall } from '../../../fixtures/bad-records.ts';
-import { keptRecord, parseRecord } from '../../../fixtures/kept-records.ts';
-import { exampleRecord } from '../../../fixtures/record.ts';
+import { timeoTuning } from '../../../lab/results/advice/tuning.ts';
+import { type RunRecord } from '../../../lab/results/record.ts';
+import { changesOf, phasesWithoutAdvice } from '../../../lab/advice/savings.ts';
+import { recordWithOpenStall } from '../../fixtures/bad-records.ts';
+import { keptRecord, parseRecord } from '../../fixtures/kept-records.ts';
+import { exampleRecord } from '../../fixtures/record.ts';
 
 const kept = (name: Parameters<typeof keptRecord>[0]): RunRecord => parseRecord(keptRecord(name), name);
 const listed = (record: RunRecord): [string | null, number | null][] =>

@@ -1,5 +1,5 @@
-import { maxStallIn, type RunRecord } from '../../lab/results/record.ts';
-import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
+import { maxStallIn, type RunRecord } from '../results/record.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 
 /**
  * Returns the command that repeats a run with other settings; undefined if an older record does not show how

@@ -1,0 +1,14 @@
+import type { Window } from '../record.ts';
+
+/** Returns true if the client with the longest stall had not resumed writing when the window ended. */
+export function isStallUnfinished(window: Window): boolean {
+  return window.stalls.some((stall) => stall.client === window.worst && stall.open);
+}
+
+/**
+ * True if the service was not expected to move. The whole stall is then a single phase: `write`, or
+ * `reconnect` in older records.
+ */
+export function expectsNoTakeover({ phases }: Pick<Window, 'phases'>): boolean {
+  return phases.length === 1 && ['write', 'reconnect'].includes(phases[0]?.name ?? '');
+}
