@@ -17,7 +17,7 @@ import {
 } from '../parts/guest/setting-values.ts';
 import { autoFailbackSetting, timeSettings } from '../parts/heartbeat/settings.ts';
 import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
-import { defaultTokenMs } from '../../lab/software/corosync/timers.ts';
+import { defaultTokenMs, quorumDeviceDefaults } from '../../lab/software/corosync/timers.ts';
 
 /** A value in the user's files that is exposed as a setting, so that --set and lab sweep can change it. */
 export interface Tunable {
@@ -173,9 +173,6 @@ function corosyncTunables(configuration: Configuration): Tunable[] {
       .flatMap((each) => tunableIfSet(each.name, 'An option of Corosync.', each)),
   ];
 }
-
-/** The defaults of corosync-qdevice(8). */
-export const quorumDeviceDefaults = { timeout: 10_000, sync_timeout: 30_000 };
 
 function quorumDeviceTunables(configuration: Configuration): Tunable[] {
   const names = /^quorum\.device\.(?:(?:sync_)?timeout|net\.(?:algorithm|tie_breaker))$/;

@@ -7,6 +7,7 @@ import { runOf } from '../evidence/run.ts';
 import { settingOf } from '../evidence/settings.ts';
 import { firstCause, type HarmCause } from './harm.ts';
 import { isCrash } from '../../results/events/fault-effects.ts';
+import { cachedMs } from '../../software/linux/timers.ts';
 
 export interface LossCause extends HarmCause<
   'both-active' | 'stale-takeover' | 'booted-alone' | 'async-export' | 'async-replication' | 'async-commit'
@@ -84,11 +85,6 @@ function takenOverWithOldData(record: RunRecord): LossCause | undefined {
   return { id: lastBoot > lastContact ? 'booted-alone' : 'stale-takeover', because, server, promotion };
 }
 
-/**
- * Linux writes dirty pages back after 30 s, and looks for them every 5 s (vm.dirty_expire_centisecs,
- * dirty_writeback_centisecs).
- */
-const cachedMs = 35_000;
 /** The options with which a database acknowledges a commit before it is on the disk. */
 const earlyCommit = /(?:fsync|synchronous.commit|flush.log.at.trx.commit)=(?:off|no|false|[02])\b/;
 

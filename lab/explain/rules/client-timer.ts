@@ -1,13 +1,12 @@
 import { retryKinds } from '../../results/clients/client-timers.ts';
 import type { Step } from '../../results/cluster/cluster-facts.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
-import { timeoOf } from '../../results/advice/tuning.ts';
 import type { StepDetails } from '../claim.ts';
 import { failedWritesIn, isServerError, retriesIn } from '../evidence/attempts.ts';
 import { before } from '../evidence/events.ts';
 import { clockErrorMs, during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, type Span } from '../evidence/states.ts';
-import { clientTimers } from '../../software/nfs/timers.ts';
+import { clientTimers, effectiveTimeoOf, refusedSeconds } from '../../software/nfs/timers.ts';
 
 /** What ended the wait of a client. `setting` describes it. */
 export interface EndingTimer extends Pick<StepDetails, 'timer' | 'shorten'> {
@@ -16,13 +15,6 @@ export interface EndingTimer extends Pick<StepDetails, 'timer' | 'shorten'> {
 
 /** Segments that follow each other within this time have the same cause. */
 const sameCauseMs = 100;
-/**
- * The pause of the kernel's NFS and iSCSI clients after a refused connection (XS_TCP_INIT_REEST_TO in
- * net/sunrpc/xprtsock.c).
- */
-const pauseAfterRefusalMs = 3000;
-/** The default of the mount option, in tenths of a second (nfs(5)). */
-export const defaultTimeo = 600;
 /** A wait that is shorter than this is no sign of a timeout. */
 const shortestTimeoutMs = 500;
 
@@ -54,7 +46,7 @@ function timerInSegments(expected: Step['timer'], wait: Span, stall: Stall): str
     ({ subject, kind }) => subject === stall.client && isExchange(kind),
   );
   const isAfterRefusal = previous?.kind === 'connection-refused' && cause.kind === 'connection-attempt';
-  if (isAfterRefusal && Math.abs(cause.atMs - previous.atMs - pauseAfterRefusalMs) < clockErrorMs)
+  if (isAfterRefusal && Math.abs(cause.atMs - previous.atMs - 1000 * refusedSeconds) < clockErrorMs)
     return clientTimers.refused;
   if (expected === undefined) return undefined;
   if (cause.kind === 'connection-closed') return clientTimers.backOff;
@@ -90,7 +82,7 @@ function lastBurstStart({ fromMs, toMs }: Span, stall: Stall): TimelineEvent | u
  * the stall.
  */
 function expiredTimeo(cause: TimelineEvent, stall: Stall): string | undefined {
-  const timeo = timeoOf(stall.settings) ?? defaultTimeo;
+  const timeo = effectiveTimeoOf(stall.settings);
   const hasExpired = cause.atMs - stall.startMs > 0.9 * 100 * timeo;
   if (stall.service?.protocol !== 'nfs-append' || !hasExpired) return undefined;
   return cause.kind === 'connection-attempt'

@@ -16,16 +16,10 @@ import { progress } from '../evidence/progress.ts';
 import { clockErrorMs, during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, type Span } from '../evidence/states.ts';
 import { describedTakeovers, endsStep, takeoversIn } from '../evidence/takeovers.ts';
-import { defaultTimeo, timerThatEnded } from './client-timer.ts';
+import { timerThatEnded } from './client-timer.ts';
 import { staleArp } from './stale-arp.ts';
 import { followTakeover } from './takeover-steps.ts';
-import { timeoOf } from '../../results/advice/tuning.ts';
-
-/**
- * After the grace period, an NFSv4 client asks again within this time (NFS4_POLL_RETRY_MAX in
- * fs/nfs/nfs4proc.c).
- */
-const graceRetryMs = 15_000;
+import { effectiveTimeoOf, graceRetrySeconds } from '../../software/nfs/timers.ts';
 
 /** The service is back, but the client has yet to retry, or waits for the grace period of NFSv4. */
 export function clientWaits(stall: Stall): Claim[] {
@@ -56,8 +50,7 @@ export function clientWaits(stall: Stall): Claim[] {
 function isBeyondRetries({ atMs, isAfterTakeover }: ServiceBack, connectedMs: number, stall: Stall): boolean {
   if (stall.measurement === undefined) return false;
   if (!isAfterTakeover) return true;
-  const timeoMs =
-    stall.service?.protocol === 'nfs-append' ? 100 * (timeoOf(stall.settings) ?? defaultTimeo) : 0;
+  const timeoMs = stall.service?.protocol === 'nfs-append' ? 100 * effectiveTimeoOf(stall.settings) : 0;
   return connectedMs - stall.startMs > Math.max(2 * (atMs - stall.startMs), timeoMs) + longWaitMs;
 }
 
@@ -175,7 +168,7 @@ function graceClaims(steps: readonly Step[], connectedMs: number, stall: Stall):
     const { name, governedBy, setting, shorten } = step;
     const hasWaited = lastMs(stall, stall.endMs, { kind: 'grace-ended' }) >= connectedMs;
     const details = { ...(setting !== undefined && { setting }), ...(shorten && { shorten }) };
-    if (!isLast || toMs - fromMs <= (hasWaited ? graceRetryMs : 0) + longWaitMs)
+    if (!isLast || toMs - fromMs <= (hasWaited ? 1000 * graceRetrySeconds : 0) + longWaitMs)
       claims.push({
         fromMs,
         toMs,

@@ -10,15 +10,17 @@ import type { Run } from '../evidence/run.ts';
 import { assignment, citeLines, settingOf } from '../evidence/settings.ts';
 import { atStart, clockErrorMs, during, type Stall } from '../evidence/stall.ts';
 import { nextDownMs, serverAt, stateAt } from '../evidence/states.ts';
+import {
+  drbdDefaults,
+  drbdTimerOf,
+  requestTimeoutMsOf,
+  silenceMsOf,
+  slowPeerMsOf,
+  type DrbdTimer,
+} from '../../software/drbd/timers.ts';
 
-/** The defaults of drbd.conf(5). `timeout` and `ping-timeout` count tenths of a second. */
-const defaults = { 'ko-count': 7, timeout: 60, 'ping-int': 10, 'ping-timeout': 5 };
-type Timer = keyof typeof defaults;
-
-const valueOf = ({ settings }: Run, name: Timer): number =>
-  Number(settings[`drbd.${name}`] ?? defaults[name]);
-const cite = (run: Run, name: Timer): string =>
-  settingOf(run, [`drbd.${name}`], String(defaults[name])) ?? `${name} of DRBD`;
+const cite = (run: Run, name: DrbdTimer): string =>
+  settingOf(run, [`drbd.${name}`], String(drbdDefaults[name])) ?? `${name} of DRBD`;
 
 /** Returns why a primary dropped its peer: the peer did not complete a write, or did not answer a ping. */
 export function whyPeerWasDropped(
@@ -29,7 +31,7 @@ export function whyPeerWasDropped(
   if (replica?.connection !== 'Connected' || !replica.primary) return undefined;
   // If DRBD cannot even send, it reports a network failure one `timeout` after its last warning.
   const hasWarned =
-    atMs - lastMs(run, atMs, { shows: 'request-timed-out', node }) < 100 * valueOf(run, 'timeout') + 1000;
+    atMs - lastMs(run, atMs, { shows: 'request-timed-out', node }) < requestTimeoutMsOf(run.settings) + 1000;
   if (drbd?.['connection'] === 'Timeout' || hasWarned) return 'slow';
   return between(run, atMs - 1000, atMs + 1000, { kind: 'replication-silent', node }).length > 0
     ? 'silent'
@@ -54,7 +56,7 @@ export function waitsForReplica(stall: Stall): Claim[] {
       quotes: quotesOf(stall, around(toMs, 100, 100), { server }),
     } as const;
     if (why === 'silent') {
-      const limitMs = 1000 * (valueOf(stall, 'ping-int') + 1) + 100 * valueOf(stall, 'ping-timeout');
+      const limitMs = silenceMsOf(stall.settings) + 1000;
       const because = `DRBD on ${server} waits for its peer, which is silent`;
       return [
         {
@@ -67,10 +69,10 @@ export function waitsForReplica(stall: Stall): Claim[] {
         },
       ];
     }
-    // DRBD checks its requests once per `timeout`, so it may wait for one more than `ko-count`.
-    const limitMs = 100 * valueOf(stall, 'timeout') * (valueOf(stall, 'ko-count') + 1) + 1000;
+    const limitMs = slowPeerMsOf(stall.settings) + 1000;
     const because = `DRBD on ${server} waits for its peer, which does not complete a write`;
-    const set = valueOf(stall, 'ko-count') > 2 ? assignment(stall, 'drbd.ko-count', '2') : undefined;
+    const set =
+      drbdTimerOf(stall.settings, 'ko-count') > 2 ? assignment(stall, 'drbd.ko-count', '2') : undefined;
     const remedy = set && {
       text: 'With a smaller ko-count, DRBD drops such a peer sooner, and runs without a replica.',
       set,

@@ -7,6 +7,7 @@ import { quotesOf } from '../evidence/quotes.ts';
 import { joinNotes, settingNames, settingOf, settingsOf } from '../evidence/settings.ts';
 import { during, type Stall } from '../evidence/stall.ts';
 import { servingAt } from '../evidence/states.ts';
+import { fenceTimeoutSeconds } from '../../software/pacemaker/timers.ts';
 
 /** Returns when Pacemaker decided on the fencing that ends with this event. */
 function decidedMs({ subject, atMs }: TimelineEvent, stall: Stall): number {
@@ -63,7 +64,7 @@ export function failedFencing(stall: Stall): Claim[] {
 function timeLimitsOf(server: string, atMs: number, stall: Stall): string | undefined {
   const limits = ['reboot', 'off'].flatMap((action) => settingNames(stall, `*.pcmk_${action}_timeout`));
   return joinNotes(
-    settingOf(stall, [...limits, 'property.stonith-timeout'], '60s'),
+    settingOf(stall, [...limits, 'property.stonith-timeout'], `${fenceTimeoutSeconds}s`),
     delaysOf(server, atMs, stall),
   );
 }

@@ -3,6 +3,7 @@ import { after, before, between, longWaitMs, nextMs } from '../evidence/events.t
 import { citeLines } from '../evidence/settings.ts';
 import { during, type Stall } from '../evidence/stall.ts';
 import { serverAt } from '../evidence/states.ts';
+import { probesMs, unicastProbes } from '../../software/linux/timers.ts';
 
 /** An ARP request is answered within milliseconds, and repeated after a second. */
 const answeredWithinMs = 1000;
@@ -48,13 +49,6 @@ function unannouncedMove(stall: Stall): Claim[] {
     },
   );
 }
-
-/**
- * Linux asks the old MAC address three times, a second apart, before it broadcasts a request (ucast_solicit
- * in arp(7)).
- */
-const probesMs = 4000;
-const unicastProbes = 3;
 
 function missedAnnouncement(stall: Stall): Claim[] {
   const { client } = stall;

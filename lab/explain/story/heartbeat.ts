@@ -2,6 +2,7 @@ import { isPrimary } from '../../results/state/cluster-state.ts';
 import { after, before, between, lastMs } from '../evidence/events.ts';
 import { serverAt } from '../evidence/states.ts';
 import type { Describer, Describers } from './story-line.ts';
+import { standbyDelay } from '../../software/heartbeat/timers.ts';
 
 /**
  * Tells how the resources that a server takes over differ from those that its peer has released, or that it
@@ -57,12 +58,6 @@ function skippedScripts(...[{ node, atMs, value = '' }, run]: Parameters<Describ
   );
   return started.length === 0 ? [] : [...new Set(reached)].filter((script) => !started.includes(script));
 }
-
-/**
- * After a failed takeover, ResourceManager calls hb_standby with this delay, give or take the time that the
- * script needs.
- */
-const standbyDelay = { ms: 32_000, toleranceMs: 2000 };
 
 const standbyRequested: Describer = ({ node, subject, atMs, kind }, run) => {
   const hasFailed = before(run, atMs, { kind: ['takeover-failed', kind], node })?.kind === 'takeover-failed';

@@ -69,3 +69,6 @@ export function voteTimer(voteMs: number): Timer {
     from: 'sync_timeout: Corosync waits for the quorum device, which must also notice that the server is gone',
   };
 }
+
+/** The defaults of corosync-qdevice(8). */
+export const quorumDeviceDefaults = { timeout: 10_000, sync_timeout: 30_000 };

@@ -1,4 +1,4 @@
-import type { Budget, Takeover } from '../../stack.ts';
+import type { Budget, Takeover, Settings } from '../../stack.ts';
 import { sum } from '../delay.ts';
 import type { Timing } from '../../stack/prediction.ts';
 
@@ -35,6 +35,12 @@ export function nfsTimeouts(mountOptions: string): NfsTimeouts {
   };
 }
 
+/** Returns `timeo` of the clients in tenths of a second, or its default if the settings do not show it. */
+export function effectiveTimeoOf(settings: Settings): number {
+  const options = parseOptions(String(settings['nfs.mountOptions'] ?? ''));
+  return Number(options.get('timeo') ?? tcpDefaults.timeo);
+}
+
 /** Returns the value of each option by name; '' for an option without one. */
 export function parseOptions(mountOptions: string): Map<string, string> {
   const pairs = mountOptions.split(',').map((word) => word.split('='));
@@ -45,7 +51,7 @@ export function parseOptions(mountOptions: string): Map<string, string> {
  * First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c,
  * XS_TCP_INIT_REEST_TO).
  */
-const refusedSeconds = 3;
+export const refusedSeconds = 3;
 /** TCP's maximum retransmission timeout (TCP_RTO_MAX). */
 const maxRtoSeconds = 120;
 /**

@@ -1,6 +1,7 @@
-import type { Settings, Takeover } from '../../stack.ts';
-import type { Delay, Timer } from '../delay.ts';
-import { type MembershipOptions, detectionTimer, voteTimer } from '../corosync/timers.ts';
+import type { Settings, Takeover, Waits } from '../../stack.ts';
+import { sum, type Delay, type Timer } from '../delay.ts';
+import { detectionTimer, voteTimer, detectionMs, type MembershipOptions } from '../corosync/timers.ts';
+import { durationMs } from '../../util/time/duration.ts';
 
 /** A time for which the standby waits before it fences a server. */
 export interface FenceDelay {
@@ -100,5 +101,73 @@ function fencingTimer({ setting, seconds, isRandom = false, ofDevice }: FenceDel
     likelySeconds: isRandom ? seconds / 2 : seconds,
     mostSeconds: seconds,
     from: `${setting}=${seconds}: ${ofDevice?.why ?? 'the standby waits this long before it fences the active server'}`,
+  };
+}
+
+/** What the waits of Pacemaker depend on, in addition to the settings. */
+export interface WaitOptions extends TakeoverOptions {
+  /** The longest interval and the longest timeout of any monitor operation. */
+  monitors: { intervalSeconds: number; timeoutSeconds: number };
+  /**
+   * The failure-timeout values of the resources, in seconds. After each of them, Pacemaker may retry a failed
+   * resource.
+   */
+  failureTimeouts: readonly number[];
+  /** The names of the servers. Needed only if their fencing delays differ. */
+  servers?: readonly string[];
+  /** The time that a server needs to join, in addition to the failure detection time. */
+  joinDelaySeconds?: number;
+}
+/** The default of dc-deadtime (pacemaker-controld(7)). */
+export const dcDeadtimeSeconds = 20;
+/** The default of cluster-recheck-interval (pacemaker-controld(7)). */
+const recheckSeconds = 900;
+/** The default of stonith-timeout. */
+export const fenceTimeoutSeconds = 60;
+export const dcDeadtimeOf = (settings: Settings): number =>
+  durationMs(String(settings['property.dc-deadtime'] ?? dcDeadtimeSeconds)) / 1000;
+
+/** Returns the timers that must expire before Pacemaker can be expected to take no further action. */
+export function waitsOf(settings: Settings, options: WaitOptions): Waits {
+  const {
+    monitors,
+    failureTimeouts,
+    fenceDelays,
+    servers = ['any'],
+    joinDelaySeconds = 0,
+    voteMs = 0,
+  } = options;
+  const deadtime = dcDeadtimeOf(settings);
+  const fenceDelaySeconds = Math.max(...servers.map((server) => sum(fenceDelays(server))));
+  const quietMs = Math.max(
+    detectionMs(settings, options) + voteMs + 1000 * fenceDelaySeconds,
+    1000 * monitors.intervalSeconds,
+  );
+  return {
+    quietMs,
+    faultyMs: quietMs + 1000 * monitors.timeoutSeconds,
+    startMs: 1000 * (deadtime + joinDelaySeconds),
+    retryMs: {
+      resource: failureTimeouts.map((each) => 1000 * each),
+      fencing: [durationMs(String(settings['property.cluster-recheck-interval'] ?? recheckSeconds))],
+    },
+    retryLimits: retryLimitsOf(settings),
+    governedBy: { form: `dc-deadtime=${deadtime}s` },
+  };
+}
+
+/** The default of stonith-max-attempts (pacemaker-controld(7)). */
+const fenceAttempts = 10;
+/** Pacemaker's INFINITY, the default of migration-threshold. */
+const infiniteScore = 1_000_000;
+
+function retryLimitsOf(settings: Settings): NonNullable<Waits['retryLimits']> {
+  const thresholds = Object.entries(settings)
+    .filter(([name]) => name.endsWith('.migration-threshold') || name === 'migrationThreshold')
+    .map(([, value]) => Number(value))
+    .filter((threshold) => threshold < infiniteScore);
+  return {
+    resource: Math.max(0, ...thresholds),
+    fencing: Number(settings['property.stonith-max-attempts'] ?? fenceAttempts) || infiniteScore,
   };
 }

@@ -5,12 +5,15 @@ import type { Manager, Reading } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
 import { degradedWaitSeconds, peerWaitSeconds } from '../cluster/drbd.ts';
 import { condition } from '../guest/conditions.ts';
-import { firstPhases, takeoverDelays, type TakeoverOptions } from './haresources-takeover.ts';
+import { firstPhases } from './haresources-takeover.ts';
 import { parseHeartbeatLine } from '../../../lab/software/heartbeat/log.ts';
-import { hasSerialLine } from './heartbeat-media.ts';
+import { hasSerialLine, defaultBaud, serialLineTimers } from './heartbeat-media.ts';
+import { takeoverDelays, type TakeoverOptions } from '../../../lab/software/heartbeat/timers.ts';
 
 export interface HeartbeatOptions extends TakeoverOptions {
   networks: readonly string[];
+  /** The speed of the serial line, if there is one. */
+  baud?: number;
   /** The media that must be up, as `cl_status hblinkstatus` calls them. */
   links: readonly string[];
   log: string;
@@ -62,7 +65,10 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
         ? [phase('fence', { on: takeover.to, about: takeover.from })]
         : []),
     ],
-    delays: (takeover, starts) => takeoverDelays(takeover, settings, options, starts),
+    delays: (takeover, starts) => [
+      ...takeoverDelays(takeover, settings, options, starts),
+      ...(takeover.cause === 'node-lost' ? serialLineTimers(settings, options.baud ?? defaultBaud) : []),
+    ],
     timerSettings: ['deadtime', 'keepalive', 'warntime', 'initdead'],
   };
 }

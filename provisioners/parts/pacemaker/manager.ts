@@ -1,6 +1,5 @@
-import { secondsOf } from '../../../lab/own-cluster/source.ts';
 import { tokenRetransmitMs, detectionMs } from '../../../lab/software/corosync/timers.ts';
-import type { Health, Settings, Waits } from '../../../lab/stack.ts';
+import type { Health, Settings } from '../../../lab/stack.ts';
 import type { FaultTargets, OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager } from '../../model/cluster-model.ts';
@@ -10,10 +9,14 @@ import { condition, conditionFromProblems } from '../guest/conditions.ts';
 import { parsePacemakerLine } from '../../../lab/software/pacemaker/log.ts';
 import { parseStatus, statusCommand, type ClusterStatus } from './pacemaker-status.ts';
 import { firstPhases } from './pacemaker-takeover.ts';
-import { takeoverDelays, type TakeoverOptions } from '../../../lab/software/pacemaker/timers.ts';
-import { sum } from '../../../lab/software/delay.ts';
+import {
+  takeoverDelays,
+  dcDeadtimeOf,
+  waitsOf,
+  type WaitOptions,
+} from '../../../lab/software/pacemaker/timers.ts';
 
-export interface PacemakerOptions extends TakeoverOptions {
+export interface PacemakerOptions extends WaitOptions {
   networks: readonly string[];
   log: string;
   /** Additional files to save with the record of a run. */
@@ -26,27 +29,14 @@ export interface PacemakerOptions extends TakeoverOptions {
    */
   anyOf?: readonly string[];
   failsBack?: boolean;
-  /** The longest interval and the longest timeout of any monitor operation. */
-  monitors: { intervalSeconds: number; timeoutSeconds: number };
-  /**
-   * The failure-timeout values of the resources, in seconds. After each of them, Pacemaker may retry a failed
-   * resource.
-   */
-  failureTimeouts: readonly number[];
   /** Returns the failure-timeout of one resource, or 0. Needed only if the resources differ. */
   failureTimeoutOf?: (resource: string) => number;
-  /** The names of the servers. Needed only if their fencing delays differ. */
-  servers?: readonly string[];
-  /** The time that a server needs to join, in addition to the failure detection time. */
-  joinDelaySeconds?: number;
   /** The settings, besides `token`, that the prediction of a stall takes into account. */
   timerSettings?: readonly string[];
   /** Returns Pacemaker's name for a server. */
   memberOf?: (server: string) => string;
 }
 
-/** The default of dc-deadtime (pacemaker-controld(7)). */
-export const dcDeadtimeSeconds = 20;
 /**
  * A ban that lasts longer than this is treated as permanent, so runs do not wait for the failback after it.
  */
@@ -106,53 +96,6 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
     phases: (takeover) => firstPhases(takeover, settings, options),
     delays: (takeover, starts) => takeoverDelays(takeover, settings, options, starts),
     timerSettings: ['token', ...(options.timerSettings ?? [])],
-  };
-}
-
-const dcDeadtimeOf = (settings: Settings): number =>
-  secondsOf(String(settings['property.dc-deadtime'] ?? dcDeadtimeSeconds));
-
-function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
-  const {
-    monitors,
-    failureTimeouts,
-    fenceDelays,
-    servers = ['any'],
-    joinDelaySeconds = 0,
-    voteMs = 0,
-  } = options;
-  const deadtime = dcDeadtimeOf(settings);
-  const fenceDelaySeconds = Math.max(...servers.map((server) => sum(fenceDelays(server))));
-  const quietMs = Math.max(
-    detectionMs(settings, options) + voteMs + 1000 * fenceDelaySeconds,
-    1000 * monitors.intervalSeconds,
-  );
-  return {
-    quietMs,
-    faultyMs: quietMs + 1000 * monitors.timeoutSeconds,
-    startMs: 1000 * (deadtime + joinDelaySeconds),
-    retryMs: {
-      resource: failureTimeouts.map((each) => 1000 * each),
-      fencing: [1000 * secondsOf(String(settings['property.cluster-recheck-interval'] ?? 900))],
-    },
-    retryLimits: retryLimitsOf(settings),
-    governedBy: { form: `dc-deadtime=${deadtime}s` },
-  };
-}
-
-/** The default of stonith-max-attempts (pacemaker-controld(7)). */
-const fenceAttempts = 10;
-/** Pacemaker's INFINITY, the default of migration-threshold. */
-const infiniteScore = 1_000_000;
-
-function retryLimitsOf(settings: Settings): NonNullable<Waits['retryLimits']> {
-  const thresholds = Object.entries(settings)
-    .filter(([name]) => name.endsWith('.migration-threshold') || name === 'migrationThreshold')
-    .map(([, value]) => Number(value))
-    .filter((threshold) => threshold < infiniteScore);
-  return {
-    resource: Math.max(0, ...thresholds),
-    fencing: Number(settings['property.stonith-max-attempts'] ?? fenceAttempts) || infiniteScore,
   };
 }
 

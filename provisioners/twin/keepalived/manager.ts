@@ -16,8 +16,8 @@ import { mountPointsOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
 import { parseKeepalivedLine } from '../../../lab/software/keepalived/log.ts';
-import type { Timer } from '../../../lab/software/delay.ts';
 import { drbdSilenceMs } from '../../../lab/software/drbd/timers.ts';
+import { advertSecondsOf, detectionTimer } from '../../../lab/software/keepalived/timers.ts';
 
 /**
  * Kernel and network events that show that a resource has started. keepalived does not log what its scripts
@@ -34,8 +34,7 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
   return {
     title: 'keepalived',
     preferred,
-    validate: (settings) =>
-      Number(settings['advert_int'] ?? 1) > 0 ? [] : ['advert_int must be a number of seconds'],
+    validate: (settings) => (advertSecondsOf(settings) > 0 ? [] : ['advert_int must be a number of seconds']),
     steps: (settings, _secrets, serves) => [
       ...keepalivedSteps(layout, settings),
       run([preferred.node], 'Start keepalived', [startUnit('keepalived.service')]),
@@ -71,17 +70,9 @@ export function givenUp(layout: Layout, node: string): Hopeless {
 function modelOf(layout: Layout, settings: Settings): Manager {
   const { node: server, configuration } = masterOf(layout);
   const { options, name = '' } = configuration.keepalived?.instances[0] ?? {};
-  const interval = Number(settings['advert_int'] ?? 1);
-  // The backup takes over after three intervals plus a skew of less than one interval (RFC 5798, 6.1).
-  const deadSeconds = 4 * interval;
-  const advertisements: Timer = {
-    name: 'advertisements',
-    phase: 'detect',
-    leastSeconds: 2 * interval,
-    likelySeconds: 3 * interval,
-    mostSeconds: deadSeconds,
-    from: `advert_int=${interval}: the standby takes over after three missed advertisements plus a delay based on its priority`,
-  };
+  const interval = advertSecondsOf(settings);
+  const advertisements = detectionTimer(settings);
+  const deadSeconds = advertisements.mostSeconds;
   const replication = {
     name: 'replication',
     seconds: drbdSilenceMs / 1000,

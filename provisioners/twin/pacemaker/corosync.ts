@@ -14,9 +14,9 @@ import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
 import { corosyncSections } from '../additions.ts';
 import type { Layout } from '../layout.ts';
 import { entryName, type Server } from '../servers.ts';
-import { quorumDeviceDefaults, serverSettings } from '../tunables.ts';
+import { serverSettings } from '../tunables.ts';
 import { tunedText } from '../tuned-files.ts';
-import { defaultTokenMs } from '../../../lab/software/corosync/timers.ts';
+import { defaultTokenMs, quorumDeviceDefaults } from '../../../lab/software/corosync/timers.ts';
 
 /** Returns why Corosync 3 cannot use the user's file in a twin; undefined if it can. */
 function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: Layout): Line | undefined {

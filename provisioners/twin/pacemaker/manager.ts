@@ -10,7 +10,7 @@ import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { resourcesOf, startedBefore } from '../../../lab/own-cluster/resources.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
-import { dcDeadtimeSeconds, longestBanMs, pacemaker } from '../../parts/pacemaker/manager.ts';
+import { longestBanMs, pacemaker } from '../../parts/pacemaker/manager.ts';
 import { statusCommand } from '../../parts/pacemaker/pacemaker-status.ts';
 import { idleCommand, membersStep, noFailedStartCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
 import { startUnit } from '../boot-script.ts';
@@ -29,6 +29,7 @@ import type { HealthCheck } from '../../model/cluster-model.ts';
 import { checkThat } from '../../parts/guest/conditions.ts';
 import { sbdDisks } from '../shared-disks.ts';
 import { defaultTokenCoefficientMs } from '../../../lab/software/corosync/timers.ts';
+import { dcDeadtimeSeconds } from '../../../lab/software/pacemaker/timers.ts';
 
 const cibFile = '/root/lab-cib.xml';
 const startTimeoutSeconds = 180;
