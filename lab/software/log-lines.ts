@@ -1,91 +1,7 @@
 import { withoutSecrets } from '../util/text/secrets.ts';
-
-/** A line of a log. Its text begins with the name of the program, except for kernel lines. */
-export interface LogLine {
-  atMs: number;
-  node?: string | undefined;
-  source?: string;
-  text: string;
-}
-
-/**
- * Splits off the time stamp at the beginning of a line of rsyslog, or of `drbdsetup events2 --timestamps`.
- */
-export function stampOf(line: string): { guestMs: number; rest: string } | undefined {
-  const [, stamp, fraction, zone, rest] =
-    /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2})(?:\.(\d{1,9}))?(Z|[+-]\d{2}:\d{2}) +(.*)$/.exec(line) ?? [];
-  if (stamp === undefined || zone === undefined || rest === undefined) return undefined;
-  const wholeMs = Date.parse(`${stamp}${zone}`);
-  if (Number.isNaN(wholeMs)) return undefined;
-  return { guestMs: wholeMs + Number(`0.${fraction ?? '0'}`) * 1000, rest };
-}
-
-/** Splits a line `<RFC 3339 stamp> <node> <tag>[<pid>]: <text>`. */
-export function syslogLine(line: string): { guestMs: number; tag: string; text: string } | undefined {
-  const stamped = stampOf(line);
-  if (stamped === undefined) return undefined;
-  const [, tag, text] = /^\S+ (.+?)(?:\[\d+\])?: +(.*)$/.exec(stamped.rest) ?? [];
-  return tag === undefined || text === undefined ? undefined : { guestMs: stamped.guestMs, tag, text };
-}
-
-/** Returns the lines of a file in the format of syslog, with the times of the node's own clock. */
-export function parseLog(node: string, log: string): LogLine[] {
-  return log.split('\n').flatMap((line) => {
-    const parsed = syslogLine(line);
-    if (parsed === undefined) return [];
-    const text = parsed.text.replace(/^\[ *\d+(?:\.\d+)?\]:? +/, '').trim();
-    const where = { atMs: parsed.guestMs, node };
-    return parsed.tag === 'kernel'
-      ? { ...where, source: 'kernel', text }
-      : { ...where, text: `${parsed.tag}: ${text}` };
-  });
-}
-
-/** Words that indicate a problem in any program's log. */
-const trouble = anyOf(
-  /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|fail(?:s|ed|ure|ing)?|fault|abort\w*|kill(?:ed|ing))\b/,
-  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad|mismatch\w*|incompatible|broken|unsafe)\b/,
-  /\b(?:missing|not (?:found|set|running|installed|configured)|no such|no space|is down|dead|corrupt\w*|read-only)\b/,
-  /\b(?:timed[ _]out|(?<!-)timeout|does not (?:match|exist)|expired|busy|in use|held|locked|blocked|waiting for|split-brain)\b/,
-  /\b(?:higher|lower|effective) priority|\boutput \[|Scheduled restart|unmet condition|ordering cycle|repeated too quickly/,
-);
-
-const noise = anyOf(
-  // Programs that have nothing to do with the cluster, and what every boot logs.
-  /^(?:chronyd|rsyslogd|sshd|cron|dbus-daemon|systemd-\w+|\(udev-worker\)|lab-\w+)\b/,
-  /^(?:Kernel )?command line:|^(?:acpi|pci|tsc|x86|audit|clocksource|Modules linked)|module verification/,
-  // Messages that healthy clusters log too.
-  /no active links|Watchdog not enabled|missing a recovery key|Blind faith|empty value in mapping|No pkts missing|: 1 lost packet/,
-  /Logging daemon is disabled|Core dumps could be lost|Consider setting|No STONITH device|disks are not protected/,
-  /Failed to read \/var\/lib\/nfs\/state: Success|cld_pipe_read_msg|systemd-ssh-generator/,
-  /^systemd: (?:systemd-|getty|first-boot|\S*gss).*unmet condition|\(Condition(?!Path|File)|\(Condition\w+=!?\/(?:sys|proc)\//,
-  /is not a TTY|pam_unix|cldcb: |shutdown host module|loop_device_mapping|nfs-idmapd is not running|INFO: Running (?:start|stop) for/,
-  // Messages that only repeat an event or another line.
-  /\btransition \d|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node|Actions:(?!.*blocked)/,
-  /Result of \w+ operation (?:[^(]*$|.*(?:Timed Out|inactive|\(failed\)$))|Unexpected result \(|is implicit|is unclean$/,
-  /unexpectedly down|Stonith\/shutdown of|Failed to receive the leave|hung_task_timeout|: DRBD_CONF=/,
-  /Called drbdadm|Exit code \d+$|Command (?:output|stderr): *$|\bMSG[[:]|Generic error$|callbacks suppressed|helper command: /,
-  /^(?:block )?drbd\S*(?: \S+){0,2}: (?:\w+\( |sock_|short read|meta connection|error receiving)/,
-);
-
-function anyOf(...patterns: RegExp[]): RegExp {
-  return new RegExp(patterns.map(({ source }) => source).join('|'), 'i');
-}
-
-/** Matches a cluster manager's line, which begins with the program's name or with a severity. */
-const managerLine = /^(?:pacemaker|corosync|heartbeat|ResourceManager|Keepalived|notice|warning|error)/;
-
-export function reportsTrouble({ text }: Pick<LogLine, 'text'>): boolean {
-  // An agent's line begins with the id of its resource, which may be any word.
-  return trouble.test(text.replace(/^\S+\(\S+\): /, '')) && !noise.test(text);
-}
-
-/** Returns true if a line is from an agent or a service, whose progress may explain a wait. */
-export function reportsProgress({ source, text }: LogLine): boolean {
-  return (
-    source !== 'kernel' && !managerLine.test(text) && !/^(?:systemd|smtpd): /.test(text) && !noise.test(text)
-  );
-}
+import type { LogLine } from './syslog.ts';
+import { exitReasonOf } from './pacemaker/log.ts';
+import { managerLine, reportsTrouble, reportsProgress } from './trouble.ts';
 
 /** A log line as reports quote it, to explain a failure or a wait. */
 export interface Quote {
@@ -132,23 +48,6 @@ export function reasonOf(line: LogLine): Quote {
   );
   const shortened = text.length > 200 ? `${text.slice(0, 200)}…` : text;
   return { node: line.node ?? '', program, text: shortened, isTrouble: reportsTrouble(line), times: 1 };
-}
-
-/** Pacemaker adds these remarks to a result itself, where it otherwise puts the agent's exit reason. */
-const ownRemark =
-  /^(?:Resource agent did not complete|inactive$|failed$|Process interrupted|Investigate reason for timeout)/;
-
-/**
- * Returns the exit reason of a resource agent, from a line in which Pacemaker reports the result of an
- * operation.
- */
-export function exitReasonOf({ text }: Pick<LogLine, 'text'>): string | undefined {
-  const [, ofResult, ofDecision] =
-    /Result of \w+ operation for \S+ on \S+: [^(]+\((.+)\)$|because of \w+ failure \([^:]+: (.+)\)$/.exec(
-      text,
-    ) ?? [];
-  const reason = ofResult ?? ofDecision;
-  return reason === undefined || ownRemark.test(reason) ? undefined : withoutSecrets(reason);
 }
 
 /**
@@ -243,14 +142,4 @@ function exitReasonQuote(line: LogLine): Quote {
 export function isAboutResource(resource: string, program: string, text: string): boolean {
   const isOutput = text.startsWith(`${resource}_`) && text.includes(' output [');
   return isOutput || text.startsWith(`${resource}.service: `) || program.split(/[()]/).includes(resource);
-}
-
-/**
- * Returns true for the line with which Linux reports an oops or a panic. A crash triggered through sysrq does
- * not count.
- */
-export function isKernelCrash(line: string): boolean {
-  return /^(?:BUG: |Oops: |kernel BUG at |general protection fault|Kernel panic - (?!not syncing: sysrq ))/.test(
-    line,
-  );
 }

@@ -1,10 +1,12 @@
 import { groupBy } from '../util/group-by.ts';
 import { withoutSecrets } from '../util/text/secrets.ts';
 import { withDetails } from './event-details.ts';
-import { parseLog, reportsProgress, reportsTrouble, withoutNumbers, type LogLine } from './log-lines.ts';
+import { withoutNumbers } from './log-lines.ts';
 import type { RunRecord } from '../results/record.ts';
 import type { TimelineEvent } from '../results/events/timeline.ts';
 import { highest } from '../results/figures.ts';
+import { parseLog, type LogLine } from './syslog.ts';
+import { reportsProgress, reportsTrouble } from './trouble.ts';
 
 /** A record keeps at most this many lines that differ only in numbers. */
 const maxSimilarLines = 200;

@@ -1,5 +1,5 @@
 import type { OutageInspection, Proof, Suspect } from '../../results/cluster/inspection.ts';
-import { exitReasonOf, reasonOf } from '../../software/log-lines.ts';
+import { reasonOf } from '../../software/log-lines.ts';
 import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
 import { listed } from '../../util/text/counted.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
@@ -20,6 +20,7 @@ import { around, quotesOf } from '../evidence/quotes.ts';
 import { citeLines, settingOf } from '../evidence/settings.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { idleSpans, lengthOf, servingAt, stateAt } from '../evidence/states.ts';
+import { exitReasonOf } from '../../software/pacemaker/log.ts';
 
 /** The scheduler logs all lines of a decision within this time. */
 const decisionMs = 100;

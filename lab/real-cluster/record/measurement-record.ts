@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { WriterData } from '../../probe.ts';
 import type { ClusterFacts, ServiceFacts } from '../../results/cluster/cluster-facts.ts';
-import { parseLog } from '../../software/log-lines.ts';
 import { notableLines } from '../../software/run-logs.ts';
 import type { Period, TimelineEvent } from '../../results/events/timeline.ts';
 import { measurementScenario, type Measurement, type SeenTakeover } from '../../results/measurement.ts';
@@ -22,6 +21,7 @@ import { cautionsOf, holderCautions, notCheckedOf } from './cautions.ts';
 import type { Observations } from './observations.ts';
 import { describeTakeovers, takeoversOf, heldRolesOf, withAcceptingServers } from './takeovers.ts';
 import { measuredPeriod, outagesIn, windowsOf } from './windows.ts';
+import { parseLog } from '../../software/syslog.ts';
 
 /**
  * Returns what was seen in a measurement, and the files to keep beside it. Nothing is explained or judged

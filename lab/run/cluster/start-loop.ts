@@ -1,10 +1,10 @@
 import { withDetails } from '../../software/event-details.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import { parseLog } from '../../software/log-lines.ts';
 import { hasEnded, loopIn, type Loop, type RetryLimits } from '../../explain/loops/loops.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Monitor } from '../../stack.ts';
 import { unlessThrows } from '../../util/errors.ts';
+import { parseLog } from '../../software/syslog.ts';
 
 /** What is needed to recognise a loop in the logs of a stack. */
 export interface LogReading {

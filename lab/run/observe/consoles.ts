@@ -1,7 +1,7 @@
 import type { Lab } from '../../provider.ts';
 import { labClock } from '../../util/time/lab-clock.ts';
 import type { Journal } from './journal.ts';
-import { isKernelCrash } from '../../software/log-lines.ts';
+import { isKernelCrash } from '../../software/linux/log.ts';
 
 /** A node that sends no frame for this long is considered down. */
 const silentMs = 3000;

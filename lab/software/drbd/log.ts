@@ -1,6 +1,6 @@
 import type { Monitor, MonitorEvent } from '../../stack.ts';
-import { stampOf } from '../log-lines.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
+import { stampOf } from '../syslog.ts';
 
 /**
  * Monitors the state changes of DRBD on a node, with the node's own timestamps. The command first waits for

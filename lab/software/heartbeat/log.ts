@@ -1,7 +1,7 @@
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import { syslogLine } from '../log-lines.ts';
 import type { MonitorEvent } from '../../stack.ts';
-import { eventIn, type Meanings } from '../meanings.ts';
+import { eventIn, type Meanings } from '../wording.ts';
+import { syslogLine } from '../syslog.ts';
 
 /**
  * Maps log lines of heartbeat 3.0.6 and its resource scripts to events. The texts come from its binary and

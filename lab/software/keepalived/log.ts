@@ -1,6 +1,6 @@
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import { syslogLine } from '../log-lines.ts';
 import type { MonitorEvent } from '../../stack.ts';
+import { syslogLine } from '../syslog.ts';
 
 /** Parses a line of syslog. Every line of keepalived becomes an event. */
 export function parseKeepalivedLine(line: string): MonitorEvent<EventKind> | undefined {

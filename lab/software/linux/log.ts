@@ -1,7 +1,7 @@
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import { isKernelCrash, syslogLine } from '../log-lines.ts';
 import type { MonitorEvent } from '../../stack.ts';
-import { eventIn, type Meanings } from '../meanings.ts';
+import { eventIn, type Meanings } from '../wording.ts';
+import { syslogLine } from '../syslog.ts';
 
 /** Maps kernel messages to events. The patterns match Linux 6.1 and 6.12, with DRBD 8.4. */
 const meanings: Meanings = [
@@ -36,4 +36,14 @@ export function parseKernelLine(line: string): MonitorEvent<EventKind> | undefin
   const text = parsed.text.replace(/^\[ *\d+\.\d+\] +/, '').trimEnd();
   if (isKernelCrash(text)) return { source: 'kernel', kind: 'kernel-crashed', text, guestMs: parsed.guestMs };
   return eventIn({ text, guestMs: parsed.guestMs }, 'kernel', meanings);
+}
+
+/**
+ * Returns true for the line with which Linux reports an oops or a panic. A crash triggered through sysrq does
+ * not count.
+ */
+export function isKernelCrash(line: string): boolean {
+  return /^(?:BUG: |Oops: |kernel BUG at |general protection fault|Kernel panic - (?!not syncing: sysrq ))/.test(
+    line,
+  );
 }

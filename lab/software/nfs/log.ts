@@ -1,7 +1,7 @@
 import type { Monitor, MonitorEvent } from '../../stack.ts';
 import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
-import { stampOf } from '../log-lines.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
+import { stampOf } from '../syslog.ts';
 
 const everySeconds = 0.1;
 

@@ -1,7 +1,8 @@
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import { syslogLine } from '../log-lines.ts';
 import type { MonitorEvent } from '../../stack.ts';
-import { eventIn, type Meanings } from '../meanings.ts';
+import { eventIn, type Meanings } from '../wording.ts';
+import { syslogLine, type LogLine } from '../syslog.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 
 /**
  * Maps log lines to events, for what Corosync 3.1 and Pacemaker 2.1 and 3.0 send to syslog at their default
@@ -58,4 +59,21 @@ export function parsePacemakerLine(line: string): MonitorEvent<EventKind> | unde
     /State transition .* -> S_(?:IDLE|ELECTION)/.test(text)
     ? { source: 'cluster', kind: 'log', text: `${tag}: ${text}`, guestMs }
     : undefined;
+}
+
+/** Pacemaker adds these remarks to a result itself, where it otherwise puts the agent's exit reason. */
+const ownRemark =
+  /^(?:Resource agent did not complete|inactive$|failed$|Process interrupted|Investigate reason for timeout)/;
+
+/**
+ * Returns the exit reason of a resource agent, from a line in which Pacemaker reports the result of an
+ * operation.
+ */
+export function exitReasonOf({ text }: Pick<LogLine, 'text'>): string | undefined {
+  const [, ofResult, ofDecision] =
+    /Result of \w+ operation for \S+ on \S+: [^(]+\((.+)\)$|because of \w+ failure \([^:]+: (.+)\)$/.exec(
+      text,
+    ) ?? [];
+  const reason = ofResult ?? ofDecision;
+  return reason === undefined || ownRemark.test(reason) ? undefined : withoutSecrets(reason);
 }

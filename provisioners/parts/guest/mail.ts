@@ -1,6 +1,6 @@
 import type { MonitorEvent } from '../../../lab/stack.ts';
-import { syslogLine } from '../../../lab/software/log-lines.ts';
 import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
+import { syslogLine } from '../../../lab/software/syslog.ts';
 
 /** Returns OpenSMTPD's smtpd.conf(5) for the host that delivers mail to local mailboxes. */
 export function mailHostConf(listenOn: string): string {

@@ -1,13 +1,12 @@
-import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
-import { syslogLine } from '../../../lab/software/log-lines.ts';
 import type { Advice } from '../../../lab/results/record.ts';
-import type { Budget, MonitorEvent, Setting, Settings } from '../../../lab/stack.ts';
+import type { Budget, Setting, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientKernelLog } from '../cluster/clients.ts';
 import { followLogs } from '../guest/logging.ts';
 import { allEditions, wholeSeconds } from '../guest/setting-values.ts';
+import { parseInitiatorLine } from '../../../lab/software/iscsi/log.ts';
 
 /** The timeouts in open-iscsi's iscsid.conf, in seconds. */
 export interface InitiatorTimes {
@@ -177,16 +176,4 @@ function fasterReconnect({ noopInterval }: InitiatorTimes): Advice[] {
       source: 'iscsid.conf of open-iscsi, node.conn[0].timeo.noop_out_interval and noop_out_timeout',
     },
   ];
-}
-
-/** Parses a line of iscsid in /var/log/syslog (open-iscsi 2.1.8). */
-export function parseInitiatorLine(line: string): MonitorEvent<EventKind> | undefined {
-  const parsed = syslogLine(line);
-  if (parsed?.tag !== 'iscsid') return undefined;
-  const text = parsed.text.replace(/^iscsid: /, '').trimEnd();
-  const [, subject] =
-    /^(connection\d+:\d+) is operational after recovery \(\d+ attempts\)$/i.exec(text) ?? [];
-  return subject === undefined
-    ? { source: 'cluster', kind: 'log', text: `iscsid: ${text}`, guestMs: parsed.guestMs }
-    : { source: 'cluster', kind: 'session-recovered', subject, text, guestMs: parsed.guestMs };
 }

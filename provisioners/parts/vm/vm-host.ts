@@ -5,9 +5,9 @@
 
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
-import { syslogLine } from '../../../lab/software/log-lines.ts';
 import type { MonitorEvent } from '../../../lab/stack.ts';
-import { eventIn, type Meanings } from '../../../lab/software/meanings.ts';
+import { eventIn, type Meanings } from '../../../lab/software/wording.ts';
+import { syslogLine } from '../../../lab/software/syslog.ts';
 
 export interface VmHost {
   name: string;

@@ -1,6 +1,5 @@
 import { placeText, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Hopeless } from '../../../lab/stack/plans/plan.ts';
-import { parseLog } from '../../../lab/software/log-lines.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { condition } from '../../parts/guest/conditions.ts';
@@ -11,6 +10,7 @@ import type { Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { serverNamed } from '../servers.ts';
 import { hasFenceDevice, heartbeatSteps } from './steps.ts';
+import { parseLog } from '../../../lab/software/syslog.ts';
 
 /**
  * Detects that heartbeat has given up starting the service. 30 s after a failed start, ResourceManager makes

@@ -1,9 +1,10 @@
 import { expect } from 'chai';
 import { digestOf } from '../../../lab/results/digest.ts';
-import { parseLog, reasonsIn } from '../../../lab/software/log-lines.ts';
+import { reasonsIn } from '../../../lab/software/log-lines.ts';
 import { isLog, runLogsOf } from '../../../lab/software/run-logs.ts';
 import { event } from '../../fakes/cluster-events.ts';
 import { galleryRun } from '../../fixtures/gallery.ts';
+import { parseLog } from '../../../lab/software/syslog.ts';
 
 const logOf = (...lines: [seconds: number, text: string][]) =>
   lines.map(([seconds, text]) => `${new Date(2e12 + 1000 * seconds).toISOString()} a ${text}`).join('\n');

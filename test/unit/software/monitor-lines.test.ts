@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { parseDrbdEvent } from '../../../lab/software/drbd/log.ts';
 import { parseHeartbeatLine } from '../../../lab/software/heartbeat/log.ts';
-import { parseInitiatorLine } from '../../../provisioners/parts/iscsi/iscsi-initiator.ts';
 import { parseKernelLine } from '../../../lab/software/linux/log.ts';
-import { stampOf } from '../../../lab/software/log-lines.ts';
+import { stampOf } from '../../../lab/software/syslog.ts';
+import { parseInitiatorLine } from '../../../lab/software/iscsi/log.ts';
 
 const at = Date.UTC(2026, 10, 21, 15, 4, 5) + 123.456;
 const stamp = '2026-11-21T15:04:05.123456+00:00';

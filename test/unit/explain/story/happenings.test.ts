@@ -4,7 +4,6 @@ import { msOf } from '../../../../lab/explain/evidence/settings.ts';
 import { outagesOf } from '../../../../lab/explain/outages.ts';
 import { happeningsOf } from '../../../../lab/explain/story/happenings.ts';
 import { isTrouble } from '../../../../lab/explain/story/story-line.ts';
-import { isKernelCrash } from '../../../../lab/software/log-lines.ts';
 import { historyOf } from '../../../../lab/results/state/history.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { stallSentences } from '../../../../reports/run/stall-sentences.ts';
@@ -19,6 +18,7 @@ import {
   unplugged,
   type Twin,
 } from '../../../fakes/stalled-run.ts';
+import { isKernelCrash } from '../../../../lab/software/linux/log.ts';
 
 const happenings = (events: TimelineEvent[], twin?: Twin) => happeningsOf(runOf(stalledRun(events, twin)));
 

@@ -7,13 +7,13 @@ import { inFilesOf } from '../../../../lab/explain/evidence/settings.ts';
 import { outagesOf } from '../../../../lab/explain/outages.ts';
 import { happeningsOf } from '../../../../lab/explain/story/happenings.ts';
 import { withDetails } from '../../../../lab/software/event-details.ts';
-import { reportsTrouble } from '../../../../lab/software/log-lines.ts';
 import { explain } from '../../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
 import { verdictSentences } from '../../../../reports/run/verdict.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
+import { reportsTrouble } from '../../../../lab/software/trouble.ts';
 
 const layout = { colour: false, width: 100 };
 

@@ -16,3 +16,7 @@ export function eventIn(
   const subject = meaning?.pattern.exec(text)?.groups?.['subject'];
   return meaning && { source, kind: meaning.kind, text, guestMs, ...(subject !== undefined && { subject }) };
 }
+
+export function anyOf(...patterns: RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'), 'i');
+}
