@@ -1,7 +1,7 @@
 import { withoutSecrets } from '../util/text/secrets.ts';
 import type { LogLine } from './syslog.ts';
-import { exitReasonOf } from './pacemaker/log.ts';
-import { managerLine, reportsTrouble, reportsProgress } from './trouble.ts';
+import { exitReasonOf, isAboutOperation, isOutputOf, withoutPacemakerMarks } from './pacemaker/log.ts';
+import { reportsTrouble, reportsProgress, isFromManager } from './trouble.ts';
 
 /** A log line as reports quote it, to explain a failure or a wait. */
 export interface Quote {
@@ -32,20 +32,13 @@ export function reasonOf(line: LogLine): Quote {
       ? null
       : /^(?!notice|warning|error|info:)([^\s:]+): (?:\1: )?(.*)$/s.exec(line.text);
   const [, program = '', message = line.text] = named ?? [];
-  const text = withoutSecrets(
-    message
-      .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
-      // nginx adds its own time and process, and the whole request.
-      .replace(/^[\d/: ]+\[\w+\] \d+#\d+: (?:\*\d+ )?|, client: \S+, server: .*/g, '')
-      .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; ')
-      // Pacemaker logs "(   nfs01   )". Remove the padding, or the whole column before "due to required", to
-      // save width.
-      .replace(
-        /\( +(.*?) +\)( +due to required)?/,
-        (_, server: string, reason?: string) => reason ?? `(${server})`,
-      )
-      .replace(/ {2,}/g, ' '),
-  );
+  const plain = message
+    .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
+    // nginx adds its own time and process, and the whole request.
+    .replace(/^[\d/: ]+\[\w+\] \d+#\d+: (?:\*\d+ )?|, client: \S+, server: .*/g, '')
+    // This is how rsyslog writes a line break.
+    .replaceAll('#012', '; ');
+  const text = withoutSecrets(withoutPacemakerMarks(plain).replace(/ {2,}/g, ' '));
   const shortened = text.length > 200 ? `${text.slice(0, 200)}…` : text;
   return { node: line.node ?? '', program, text: shortened, isTrouble: reportsTrouble(line), times: 1 };
 }
@@ -60,7 +53,7 @@ function severityOf(line: LogLine, { isTrouble, isExitReason }: Quote): number {
     .exec(line.text)?.[1]
     ?.toLowerCase();
   if (!isTrouble || level === 'info' || level === 'debug') return 3;
-  return level?.startsWith('warn') === true || managerLine.test(line.text) ? 2 : 1;
+  return level?.startsWith('warn') === true || isFromManager(line) ? 2 : 1;
 }
 
 /**
@@ -69,12 +62,13 @@ function severityOf(line: LogLine, { isTrouble, isExitReason }: Quote): number {
  */
 function originRankOf(line: LogLine, isOwn: boolean): number {
   if (isOwn) return 0;
-  if (managerLine.test(line.text)) return 3;
+  if (isFromManager(line)) return 3;
   return line.source === 'kernel' ? 2 : 1;
 }
 
-/** Matches the lines of a resource agent, which begin with its type and the id of its resource. */
-const agentLine = /^[\w/.-]+\((?!default\))|_monitor_0@|Result of \w+ operation/;
+/** The lines of a resource agent begin with its type and the id of its resource. */
+const isAgentLine = (text: string): boolean =>
+  /^[\w/.-]+\((?!default\))/.test(text) || isAboutOperation(text);
 
 /**
  * Returns the distinct lines that best explain a failure: an agent's exit reason, then errors, then warnings.
@@ -94,7 +88,7 @@ export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?
       : { ...reasonOf(line), atMs: line.atMs };
     const { node, program, text, isExitReason = false } = quote;
     const isOwn = resource !== undefined && (isExitReason || isAboutResource(resource, program, text));
-    if (resource !== undefined && !isOwn && agentLine.test(`${program} ${text}`.trim())) continue;
+    if (resource !== undefined && !isOwn && isAgentLine(`${program} ${text}`.trim())) continue;
     const known = found.get(withoutNumbers(text))?.quote;
     if (known === undefined)
       found.set(withoutNumbers(text), {
@@ -102,7 +96,7 @@ export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?
         severity: severityOf(line, quote),
         origin: originRankOf(line, isOwn),
       });
-    else if (known.isExitReason === true && known.program === '' && agentLine.test(program))
+    else if (known.isExitReason === true && known.program === '' && isAgentLine(program))
       known.program = program;
     else if (known.node === node && known.program === program && known.text === text) known.times += 1;
   }
@@ -140,6 +134,9 @@ function exitReasonQuote(line: LogLine): Quote {
  * Returns true if a line is from the agent of a resource, directly or through Pacemaker, or about its unit.
  */
 export function isAboutResource(resource: string, program: string, text: string): boolean {
-  const isOutput = text.startsWith(`${resource}_`) && text.includes(' output [');
-  return isOutput || text.startsWith(`${resource}.service: `) || program.split(/[()]/).includes(resource);
+  return (
+    isOutputOf(resource, text) ||
+    text.startsWith(`${resource}.service: `) ||
+    program.split(/[()]/).includes(resource)
+  );
 }

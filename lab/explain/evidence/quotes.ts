@@ -2,6 +2,7 @@ import { reasonsIn, type Quote } from '../../software/log-lines.ts';
 import { between, matches, type Pattern } from './events.ts';
 import type { Run } from './run.ts';
 import { stateAt, type Span } from './states.ts';
+import { isAbout, type Topic } from '../../software/programs.ts';
 
 interface QuoteFilter {
   /** Default: all servers. */
@@ -11,17 +12,15 @@ interface QuoteFilter {
    * are no agents.
    */
   resource?: string | undefined;
-  text?: RegExp;
+  /** Takes only the lines about one of these topics. */
+  about?: readonly Topic[];
   source?: 'kernel';
 }
 
 const maxQuotes = 6;
 
-/**
- * Matches log lines about the cluster manager's own communication. They never explain the problem of a
- * resource.
- */
-const linkLine = /\[(?:KNET|TOTEM) *\]|\bLink \S+ dead|^heartbeat:/;
+/** Lines about the cluster manager's own communication never explain the problem of a resource. */
+const links: readonly Topic[] = ['corosync-links', 'heartbeat-links'];
 
 /** Events of other kinds, and lines with these labels, get their own rows in a story. */
 const quotedKinds: Pattern = {
@@ -31,11 +30,12 @@ const toldElsewhere: Pattern = { shows: ['barred', 'fault-state', 'failure-expir
 
 /** Returns what the servers logged about problems in a span of time, with the most telling line first. */
 export function quotesOf(run: Run, { fromMs, toMs }: Span, filter: QuoteFilter = {}): Quote[] {
-  const { server, resource, text = /^/, source } = filter;
+  const { server, resource, about, source } = filter;
   const node = server ?? Object.keys(stateAt(run, Infinity).servers);
   const lines = between(run, fromMs, toMs, { source: source ?? ['cluster', 'kernel'], node })
     .filter((line) => matches(line, quotedKinds) && !matches(line, toldElsewhere))
-    .filter((line) => text.test(line.text) && (resource === undefined || !linkLine.test(line.text)));
+    .filter((line) => about === undefined || isAbout(line, about))
+    .filter((line) => resource === undefined || !isAbout(line, links));
   return reasonsIn(lines, maxQuotes, resource);
 }
 

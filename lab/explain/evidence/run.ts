@@ -1,8 +1,9 @@
 import type { ServiceFacts } from '../../results/cluster/cluster-facts.ts';
-import { withDetails, withMachineNames } from '../../software/event-details.ts';
+import { withDetails } from '../../software/event-details.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { historyOf, type StateChange } from '../../results/state/history.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { withMachineNames } from '../../software/pacemaker/log.ts';
 
 /** The facts of a run that an explanation may use. */
 export interface Run extends Pick<

@@ -8,6 +8,7 @@ import { blocks, type Packet } from '../evidence/firewall.ts';
 import { addressesOf, differencesAt, inspectionsDuring } from '../evidence/inspections.ts';
 import { runOf, type Run } from '../evidence/run.ts';
 import { firstCause, type HarmCause } from './harm.ts';
+import { withoutRejectedMessage } from '../../software/heartbeat/log.ts';
 
 export type TwoActiveCause = HarmCause<
   'firewall' | 'messages-rejected' | 'manager-killed' | 'booted-without-contact' | 'lost-contact'
@@ -102,13 +103,12 @@ function messagesRejected({ run, first, second, decidedMs }: Takeover): TwoActiv
     shows: 'message-rejected',
     node: second,
   });
-  // heartbeat appends the whole message that it rejects.
   return (
     line && {
       id: 'messages-rejected',
       server: second,
       because: `${second} rejects the messages of ${first}`,
-      reason: reasonOf(line).text.replace(/, s=.*/s, ''),
+      reason: withoutRejectedMessage(reasonOf(line).text),
     }
   );
 }

@@ -171,7 +171,7 @@ export function stoppedFileSystem(stall: Stall): Claim[] {
       ? { text: 'The monitor of Filesystem only tests a write with OCF_CHECK_LEVEL=20.' }
       : undefined;
     const because = `the file system on ${resource} of ${server} refuses writes after an error`;
-    const quotes = quotesOf(stall, around(fromMs, 1000, 1000), { server, text: /^(?:EXT4|XFS)/ });
+    const quotes = quotesOf(stall, around(fromMs, 1000, 1000), { server, about: ['file-systems'] });
     return { fromMs, toMs, strength: 'stated', because, server, resource, event, quotes, remedy };
   });
 }

@@ -18,6 +18,7 @@ import {
   slowPeerMsOf,
   type DrbdTimer,
 } from '../../software/drbd/timers.ts';
+import { volumeIn, withoutDevice } from '../../software/drbd/log.ts';
 
 const cite = (run: Run, name: DrbdTimer): string =>
   settingOf(run, [`drbd.${name}`], String(drbdDefaults[name])) ?? `${name} of DRBD`;
@@ -99,7 +100,7 @@ export function suspendedWrites(stall: Stall): Claim[] {
       toMs,
       strength: 'stated',
       server,
-      quotes: quotesOf(stall, { fromMs: fromMs + 1, toMs }, { server, text: /drbd|fence/i }),
+      quotes: quotesOf(stall, { fromMs: fromMs + 1, toMs }, { server, about: ['drbd-fencing'] }),
     } as const;
     if (!reason.includes('fencing'))
       return {
@@ -115,9 +116,6 @@ export function suspendedWrites(stall: Stall): Claim[] {
 
 /** crm-fence-peer.sh needs a few seconds if it has to wait for Pacemaker. */
 export const slowHandlerMs = 10_000;
-
-/** Returns the DRBD resource in a kernel message such as "drbd web: helper command: ...". */
-const volumeIn = ({ text }: TimelineEvent): string | undefined => /\bdrbd ([^\s:/]+)/.exec(text)?.[1];
 
 /**
  * Returns when a handler of DRBD ended; Infinity if it never did. Its start and its end may be logged with
@@ -185,7 +183,7 @@ export function refusedPromotion(stall: Stall): Claim[] {
       return [];
     const quote = reasonOf(event);
     const because = `DRBD on ${server} refuses to become primary`;
-    const reason = quote.text.replace(/^(?:block )?drbd[^:]*: /, '');
+    const reason = withoutDevice(quote.text);
     const claim = {
       fromMs,
       toMs,

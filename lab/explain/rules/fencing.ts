@@ -8,6 +8,7 @@ import { joinNotes, settingNames, settingOf, settingsOf } from '../evidence/sett
 import { during, type Stall } from '../evidence/stall.ts';
 import { servingAt } from '../evidence/states.ts';
 import { fenceTimeoutSeconds } from '../../software/pacemaker/timers.ts';
+import { namesFenceDevice } from '../../software/pacemaker/log.ts';
 
 /** Returns when Pacemaker decided on the fencing that ends with this event. */
 function decidedMs({ subject, atMs }: TimelineEvent, stall: Stall): number {
@@ -41,7 +42,7 @@ export function failedFencing(stall: Stall): Claim[] {
     const quotes = quotesOf(
       stall,
       { fromMs: fromMs + 1, toMs: atMs + 100 },
-      { server: node, text: /fence|stonith/i },
+      { server: node, about: ['fencing'] },
     );
     const lostMs = lastMs(stall, fromMs, { kind: 'peer-dead', subject: server });
     return {
@@ -84,9 +85,7 @@ function delaysOf(server: string, atMs: number, stall: Stall): string | undefine
  * server.
  */
 function secondLevel(server: string, { fromMs, toMs }: Pick<Claim, 'fromMs' | 'toMs'>, stall: Stall): Remedy {
-  const wasTried =
-    between(stall, fromMs, toMs, ({ shows, text }) => shows === 'fence-refused' && text.includes(' using '))
-      .length > 0;
+  const wasTried = between(stall, fromMs, toMs, { shows: 'fence-refused' }).some(namesFenceDevice);
   return wasTried
     ? {
         text: `With a second fencing level, such as a switched power outlet or SBD, ${server} can be fenced when its first device fails.`,
@@ -117,7 +116,7 @@ export function slowFencing(stall: Stall): Claim[] {
       because: `fencing of ${server} takes ${inSeconds(toMs - fromMs)}`,
       server,
       event: fenced ?? confirmed,
-      quotes: quotesOf(stall, { fromMs: fromMs + 1, toMs }, { server: node, text: /^pacemaker-fenced/ }),
+      quotes: quotesOf(stall, { fromMs: fromMs + 1, toMs }, { server: node, about: ['fencer'] }),
       setting: joinNotes(fenced === undefined ? sbd : undefined, delaysOf(server, toMs, stall)),
       isRoutine: toMs - fromMs < usualFencingMs,
     };

@@ -226,7 +226,7 @@ export function plannedRestart(stall: Stall): Claim[] {
     return [];
   const because = `Pacemaker decides to restart ${listed([...new Set(restarts.flatMap(({ resource }) => resource ?? []))], 5)}`;
   const quotes = [
-    ...quotesOf(stall, around(first.atMs, decisionMs), { text: /scheduler|pengine/ }),
+    ...quotesOf(stall, around(first.atMs, decisionMs), { about: ['scheduler'] }),
     reasonOf(first),
   ];
   return [stoppedBy(first, { strength: 'stated', because, resource: first.resource, quotes })];
@@ -246,7 +246,7 @@ export function startsNothing(stall: Stall): Claim[] {
     const problems = quotesOf(
       stall,
       { fromMs: stall.startMs - longWaitMs, toMs: idle.fromMs + longWaitMs },
-      { text: /Result of probe|scheduler|pengine/ },
+      { about: ['probes', 'scheduler'] },
     );
     return {
       ...idle,

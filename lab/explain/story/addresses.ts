@@ -26,7 +26,7 @@ const becameMaster: Describer = ({ node, atMs }, run) => {
   );
   if (other === undefined) return { text: `${node} becomes master`, category: 'step', prepares: node };
   const quotes = quotesOf(run, around(atMs, longWaitMs, handoverMs), {
-    text: /advert|version|VRID|passw|auth/i,
+    about: ['advertisements'],
   });
   return { text: `${node} becomes master, although ${other} still is`, category: 'trouble', quotes };
 };
@@ -34,7 +34,7 @@ const becameMaster: Describer = ({ node, atMs }, run) => {
 const checkFailed: Describer = ({ node, resource = '', atMs, timedOut }, run) => ({
   text: `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`,
   category: 'trouble',
-  quotes: quotesOf(run, around(atMs, 0, 100), { server: node, text: /effective priority/ }),
+  quotes: quotesOf(run, around(atMs, 0, 100), { server: node, about: ['priority'] }),
 });
 
 /** The lines about the service address, and about keepalived, which moves it. */

@@ -3,6 +3,7 @@ import { after, before, between, lastMs } from '../evidence/events.ts';
 import { serverAt } from '../evidence/states.ts';
 import type { Describer, Describers } from './story-line.ts';
 import { standbyDelay } from '../../software/heartbeat/timers.ts';
+import { scriptsIn, withoutArguments } from '../../software/heartbeat/log.ts';
 
 /**
  * Tells how the resources that a server takes over differ from those that its peer has released, or that it
@@ -32,7 +33,7 @@ function differentGroup(
   const lacking = others.filter((each) => !own.includes(each));
   if (added.length > 0) return `haresources of ${node} has ${added.join(' ')}, unlike that of ${peer}`;
   if (lacking.length > 0) return `haresources of ${node} lacks ${lacking.join(' ')}, unlike that of ${peer}`;
-  return `haresources of ${node} has the order ${value.replace(/::\S*/g, '')}, unlike that of ${peer}`;
+  return `haresources of ${node} has the order ${withoutArguments(value)}, unlike that of ${peer}`;
 }
 
 /**
@@ -48,7 +49,7 @@ function skippedScripts(...[{ node, atMs, value = '' }, run]: Parameters<Describ
   );
   const server = serverAt(run, node, atMs);
   if (end === undefined || server === undefined || isPrimary(server)) return [];
-  const scripts: string[] = value.match(/(?<!\S)[a-z][\w.-]*/gi) ?? [];
+  const scripts = scriptsIn(value);
   const reached =
     end.kind === 'takeover-complete'
       ? scripts

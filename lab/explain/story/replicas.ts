@@ -18,6 +18,7 @@ import { citeLines, isOff, settingNames, settingOf, settingsOf } from '../eviden
 import { nextDownMs, serverAt } from '../evidence/states.ts';
 import { handlerEndMs, slowHandlerMs, whyPeerWasDropped } from '../rules/drbd.ts';
 import type { Describer, Describers } from './story-line.ts';
+import { volumeIn } from '../../software/drbd/log.ts';
 
 /** DRBD events that are this close together belong to one incident. */
 const sameMs = 1000;
@@ -44,7 +45,10 @@ const replicationLost: Describer = (event, run) => {
       category: why === 'slow' ? 'trouble' : 'step',
     };
   const isByScenario = lastTriggerMs(run, atMs) > atMs - sameMs;
-  const quotes = quotesOf(run, around(atMs, sameMs, sameMs), { source: 'kernel', text: /incompatible/ });
+  const quotes = quotesOf(run, around(atMs, sameMs, sameMs), {
+    source: 'kernel',
+    about: ['incompatible-peer'],
+  });
   return {
     text: `${drbdOn(run, node, subject)} is disconnected`,
     category: isByScenario ? 'step' : 'detail',
@@ -147,7 +151,7 @@ const handlerCalled: Describer = (event, run) => {
   const toMs = Math.min(endedMs, nextDownMs(run, node, atMs), run.events.at(-1)?.atMs ?? 0);
   if (toMs - atMs < slowHandlerMs) return undefined;
   const length = endedMs < Infinity ? `takes ${inSeconds(endedMs - atMs)}` : 'does not return';
-  const text = `${drbdOn(run, node, /\bdrbd ([^\s:/]+)/.exec(event.text)?.[1])} runs its handler ${resource}, which ${length}`;
+  const text = `${drbdOn(run, node, volumeIn(event))} runs its handler ${resource}, which ${length}`;
   return { text, category: 'trouble', setting: citeLines(run, resource, node) };
 };
 
@@ -164,7 +168,7 @@ const fileSystem: Describer = (event, run) => {
   if (shows === 'fs-errors' && between(run, atMs - sameMs, atMs + sameMs, { shows: 'fs-stopped' }).length > 0)
     return undefined;
   // The kernel keeps logging these lines, so a count over this short time would be too low.
-  const quotes = quotesOf(run, around(atMs, sameMs, sameMs), { server: node, text: /^(?:EXT4|XFS)/ }).map(
+  const quotes = quotesOf(run, around(atMs, sameMs, sameMs), { server: node, about: ['file-systems'] }).map(
     (each) => ({ ...each, times: 1 }),
   );
   const problem = shows === 'fs-errors' ? 'has errors' : 'refuses writes after an error';

@@ -156,7 +156,7 @@ export const serverDescribers: Describers = {
   'manager-restarting': ({ node, atMs }, run) => ({
     text: `heartbeat on ${node} restarts itself`,
     category: 'trouble',
-    quotes: quotesOf(run, around(atMs, 30_000), { server: node, text: /^heartbeat/ }),
+    quotes: quotesOf(run, around(atMs, 30_000), { server: node, about: ['heartbeat'] }),
   }),
   'quorum-lost': quorumLost,
 };

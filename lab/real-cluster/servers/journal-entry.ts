@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { parseKernelLine } from '../../software/linux/log.ts';
-import { parseHeartbeatLine } from '../../software/heartbeat/log.ts';
-import { parseKeepalivedLine } from '../../software/keepalived/log.ts';
-import { parsePacemakerLine } from '../../software/pacemaker/log.ts';
+import { parseHeartbeatLine, heartbeatPrograms } from '../../software/heartbeat/log.ts';
+import { parseKeepalivedLine, keepalivedPrograms } from '../../software/keepalived/log.ts';
+import { parsePacemakerLine, pacemakerPrograms } from '../../software/pacemaker/log.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import type { MonitorEvent } from '../../stack.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
@@ -64,20 +64,11 @@ export function asSyslogLine(node: string, { loggedMs, program, message }: Journ
   return `${new Date(loggedMs).toISOString()} ${node} ${oneLine}`;
 }
 
-/**
- * The journal has the lines of every program, so each parser only gets those of its own. A resource agent
- * logs as `Filesystem(name)`.
- */
+/** The journal has the lines of every program, so each parser only gets those of its own. */
 const parsers = {
-  pacemaker: {
-    programs: /^(?:pacemaker|corosync$|crmd$|pengine$|lrmd$|stonith-ng$)|^[\w.-]+\(/,
-    parse: parsePacemakerLine,
-  },
-  heartbeat: {
-    programs: /^(?:heartbeat|ipfail|ResourceManager|mach_down|harc|hb_)|^[\w/.-]+\(/,
-    parse: parseHeartbeatLine,
-  },
-  keepalived: { programs: /^Keepalived/, parse: parseKeepalivedLine },
+  pacemaker: { programs: pacemakerPrograms, parse: parsePacemakerLine },
+  heartbeat: { programs: heartbeatPrograms, parse: parseHeartbeatLine },
+  keepalived: { programs: keepalivedPrograms, parse: parseKeepalivedLine },
   other: undefined,
 };
 

@@ -1,7 +1,7 @@
 import type { Lab } from '../../provider.ts';
 import { labClock } from '../../util/time/lab-clock.ts';
 import type { Journal } from './journal.ts';
-import { isKernelCrash } from '../../software/linux/log.ts';
+import { crashAndHaltIn, resetIn } from '../../software/linux/log.ts';
 
 /** A node that sends no frame for this long is considered down. */
 const silentMs = 3000;
@@ -15,10 +15,7 @@ export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => P
   for (const { name } of lab.machines) fromBytes.set(name, await lab.consoleBytes(name));
   return async () => {
     for (const [node, fromByte] of fromBytes) {
-      const printed = (await lab.console(node, 2000, fromByte)).trim().split('\n');
-      const lines = printed.map((line) => line.replace(/^.*?\[ *\d+\.\d+\] +/, '').trim());
-      const crash = lines.find(isKernelCrash);
-      const halt = lines.slice(-1).find((line) => /^reboot: (?:System halted|Power down)$/.test(line));
+      const { crash, halt } = crashAndHaltIn(await lab.console(node, 2000, fromByte));
       if (crash !== undefined || halt !== undefined)
         await recordCrashOrHalt(lab, journal, node, { crash, halt });
     }
@@ -57,12 +54,6 @@ async function recordCrashOrHalt(
   );
 }
 
-/**
- * What a kernel prints when it is reset by its watchdog, through sysrq, or by `reboot -f` (as after a failed
- * stop of heartbeat).
- */
-const resetMessage = /softdog: Initiating system reboot|sysrq: Resetting|reboot: Restarting system/;
-
 export interface SelfResets {
   /** Returns the reset message of a node if it has reset itself since the previous call. */
   seen(node: string): Promise<string | undefined>;
@@ -89,9 +80,10 @@ export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfR
   return {
     forget,
     seen: async (node) => {
-      const message = resetMessage.exec(await lab.console(node, 2000, fromBytes.get(node)))?.[0];
-      if (message !== undefined) await forget(node);
-      return message?.startsWith('reboot') === true && isRebootInjected(node) ? undefined : message;
+      const reset = resetIn(await lab.console(node, 2000, fromBytes.get(node)));
+      if (reset === undefined) return undefined;
+      await forget(node);
+      return reset.isReboot && isRebootInjected(node) ? undefined : reset.message;
     },
     // Use the new kernel's boot time as the time of the reset. It is slightly after the real reset, so the
     // node counts as active for too long rather than too briefly, and no overlap with another server is

@@ -1,6 +1,7 @@
 import type { Monitor, MonitorEvent } from '../../stack.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import { stampOf } from '../syslog.ts';
+import { stampOf, type LogLine } from '../syslog.ts';
+import type { Wording, Meanings } from '../wording.ts';
 
 /**
  * Monitors the state changes of DRBD on a node, with the node's own timestamps. The command first waits for
@@ -24,12 +25,9 @@ export function drbdEvents(node: string): Monitor {
 export function parseDrbdEvent(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);
   const text = stamped?.rest ?? line;
-  const [, action, object, rest] = /^(exists|change|destroy) ([a-z-]+) (.*)$/.exec(text) ?? [];
-  if (action === undefined || object === undefined || rest === undefined || object === '-') return undefined;
-  const mayHaveKind = action === 'change' || (action === 'exists' && object === 'resource');
-  const fields = new Map(
-    [...rest.matchAll(/([^ :]*):([^ ]*)/g)].map(([, name = '', value = '']) => [name, value]),
-  );
+  const { change, object, fields } = partsOf(text);
+  if (!['exists', 'change', 'destroy'].includes(change) || fields.size === 0) return undefined;
+  const mayHaveKind = change === 'change' || (change === 'exists' && object === 'resource');
   const kind = mayHaveKind ? kindOf(object, fields) : undefined;
   return {
     source: 'drbd',
@@ -38,6 +36,23 @@ export function parseDrbdEvent(line: string): MonitorEvent<EventKind> | undefine
     text,
     ...(stamped === undefined ? {} : { guestMs: stamped.guestMs }),
   };
+}
+
+/** Splits a line such as `change resource name:web role:Primary`. */
+function partsOf(text: string): { change: string; object: string; fields: Map<string, string> } {
+  const [change = '', object = '', ...words] = text.split(' ');
+  const pairs = words
+    .filter((word) => word.includes(':'))
+    .map((word) => word.split(':', 2) as [string, string]);
+  return { change, object, fields: new Map(pairs) };
+}
+
+const keptFields = ['connection', 'volume', 'disk', 'peer-disk', 'replication', 'suspended'];
+
+/** Returns the field `drbd` of the event for a line of `drbdsetup events2`. */
+export function drbdFieldsOf(text: string): Record<string, string> {
+  const { change, object, fields } = partsOf(text);
+  return { change, object, ...Object.fromEntries([...fields].filter(([name]) => keptFields.includes(name))) };
 }
 
 const lostConnections = new Set([
@@ -63,3 +78,42 @@ function kindOf(object: string, fields: ReadonlyMap<string, string>): EventKind 
     return 'resync-started';
   return undefined;
 }
+
+/** What DRBD writes to the kernel's log, and what its scripts and its agent write to syslog. */
+export const drbdWording = {
+  labels: {
+    'promotion-refused':
+      /State change failed: (?:Need access to UpToDate data|Refusing to be Primary|Multiple primaries)/,
+    'fence-handler-broken': /fence-peer helper broken/,
+    'request-timed-out': /Remote failed to finish a request|sock_sendmsg time expired, ko = [01]$/,
+    'split-brain-solved': /Split-Brain detected, \d primaries, automatically solved\. Sync from peer/,
+    'split-brain': /Split-Brain detected but unresolved/,
+    // This line is part of the kernel's stack trace of a blocked thread.
+    'handler-hung': /^drbd_khelper\+/,
+    'handler-called': /helper command: \S+ (?<resource>\S+) \S+$/,
+    'handler-ended': /helper command: \S+ (?<resource>\S+) \S+ exit code/,
+    'constraint-placed': /placed constraint 'drbd-fence/,
+    'constraint-removed': /Removed constraint 'drbd-fence/,
+  },
+  topics: { 'drbd-fencing': /drbd|fence/i, 'incompatible-peer': /incompatible/ },
+  noise: [
+    /is not a TTY|loop_device_mapping|: DRBD_CONF=/,
+    /Called drbdadm|Exit code \d+$|Command (?:output|stderr): *$|helper command: /,
+    /^(?:block )?drbd\S*(?: \S+){0,2}: (?:\w+\( |sock_|short read|meta connection|error receiving)/,
+  ],
+  firstStart: /wfc-timeout/,
+} satisfies Wording;
+
+/** Returns the DRBD resource in a kernel message such as "drbd web: helper command: ...". */
+export const volumeIn = ({ text }: Pick<LogLine, 'text'>): string | undefined =>
+  /\bdrbd ([^\s:/]+)/.exec(text)?.[1];
+
+/** Returns a kernel message of DRBD without the device with which it begins. */
+export const withoutDevice = (text: string): string => text.replace(/^(?:block )?drbd[^:]*: /, '');
+
+/** Maps the kernel's messages about DRBD 8.4 to events. */
+export const drbdKernelMeanings: Meanings = [
+  { pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+): Resync done\b/, kind: 'resync-finished' },
+  { pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+): Online verify +done\b/, kind: 'verify-finished' },
+  { pattern: /^drbd (?<subject>[^\s:]+): PingAck did not arrive in time/, kind: 'replication-silent' },
+];

@@ -1,7 +1,7 @@
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import type { MonitorEvent } from '../../stack.ts';
-import { eventIn, type Meanings } from '../wording.ts';
-import { syslogLine } from '../syslog.ts';
+import { eventIn, type Meanings, type Wording } from '../wording.ts';
+import { syslogLine, type LogLine } from '../syslog.ts';
 
 /**
  * Maps log lines of heartbeat 3.0.6 and its resource scripts to events. The texts come from its binary and
@@ -27,6 +27,9 @@ const meanings: Meanings = [
   { pattern: /\bConfiguration validated\. Starting heartbeat\b/, kind: 'manager-started' },
 ];
 
+/** The programs whose lines `parseHeartbeatLine` reads. A resource script logs as `Filesystem(name)`. */
+export const heartbeatPrograms = /^(?:heartbeat|ipfail|ResourceManager|mach_down|harc|hb_)|^[\w/.-]+\(/;
+
 /** Parses a line of /var/log/ha-log: `<RFC 3339 stamp> <node> <tag>: <text>`. Routine lines give no event. */
 export function parseHeartbeatLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
@@ -38,4 +41,52 @@ export function parseHeartbeatLine(line: string): MonitorEvent<EventKind> | unde
   return /\b(?:WARN|ERROR|CRIT|EMERG)/i.test(text)
     ? { source: 'cluster', kind: 'log', text: `${tag}: ${text}`, guestMs }
     : undefined;
+}
+
+export const heartbeatWording = {
+  labels: {
+    'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
+    'script-succeeded': /\/(?<resource>[^/\s(]+)\(\S+\): INFO: +Success$/,
+    'resource-group': /(?:Acquiring|Releasing) resource group: \S+ (?<value>.*)/,
+    'message-rejected': /authentication failed|failed authentication/,
+  },
+  topics: { heartbeat: /^heartbeat/, 'heartbeat-links': /\bLink \S+ dead|^heartbeat:/ },
+  managerLine: /^(?:heartbeat|ResourceManager)/,
+  noise: [
+    /No pkts missing|: 1 lost packet|Logging daemon is disabled|Core dumps could be lost|Consider setting/,
+    /No STONITH device|disks are not protected|\bMSG[[:]|Generic error$/,
+  ],
+  firstStart: /^logd|Consider setting|No Previous generation/,
+} satisfies Wording;
+
+/** Returns the script that ResourceManager runs with this line. */
+export const scriptBegunIn = (text: string): string | undefined => /Running \S*\/(\S+) /.exec(text)?.[1];
+
+/** Returns the scripts in the `value` of a `resource-group`, without their arguments and without addresses. */
+export const scriptsIn = (group: string): string[] => group.match(/(?<!\S)[a-z][\w.-]*/gi) ?? [];
+
+export const withoutArguments = (group: string): string => group.replace(/::\S*/g, '');
+
+/** heartbeat appends the whole message that it rejects. */
+export const withoutRejectedMessage = (text: string): string => text.replace(/, s=.*/s, '');
+
+export const refusesToStart = (output: string): boolean => /heartbeat not started/i.test(output);
+
+/** Prints the lines that `finalFailureIn` needs. */
+export const attemptsCommand =
+  "grep -E 'Acquiring resource group|Giving up resources|wants to go standby' /var/log/syslog";
+
+/**
+ * Returns the line with which heartbeat has given up its resources for good. 30 s after a failed start,
+ * ResourceManager makes the node go standby. After `standby [foreign]`, the usual case, the node never retries
+ * its own resources, so the failure is final. After `standby [all]`, the peer may hand the resources back, so
+ * only a second failure counts, at least 30 s after the first.
+ */
+export function finalFailureIn(lines: readonly LogLine[]): LogLine | undefined {
+  const isFailure = ({ text }: LogLine): boolean => text.includes('Giving up');
+  const isFinal = lines.at(-1)?.text.endsWith('standby [foreign]') === true;
+  const last = lines.at(isFinal ? -2 : -1);
+  if (last === undefined || !isFailure(last)) return undefined;
+  const firstMs = lines.find(isFailure)?.atMs ?? 0;
+  return isFinal || last.atMs - firstMs >= 30_000 ? last : undefined;
 }

@@ -1,26 +1,20 @@
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import type { MonitorEvent } from '../../stack.ts';
-import { eventIn, type Meanings } from '../wording.ts';
+import { eventIn, type Meanings, type Wording } from '../wording.ts';
 import { syslogLine } from '../syslog.ts';
+import { drbdKernelMeanings } from '../drbd/log.ts';
+import { nfsKernelMeanings } from '../nfs/log.ts';
+import { iscsiKernelMeanings } from '../iscsi/log.ts';
 
-/** Maps kernel messages to events. The patterns match Linux 6.1 and 6.12, with DRBD 8.4. */
+/** Maps kernel messages to events. The patterns match Linux 6.1 and 6.12. */
 const meanings: Meanings = [
   { pattern: /^EXT4-fs \((?<subject>\w+)\): mounted filesystem\b/, kind: 'mounted' },
   { pattern: /^EXT4-fs \((?<subject>\w+)\): unmounting filesystem\b/, kind: 'unmounted' },
   { pattern: /^XFS \((?<subject>\w+)\): Ending (?:clean mount|recovery)\b/, kind: 'mounted' },
   { pattern: /^XFS \((?<subject>\w+)\): Unmounting Filesystem\b/, kind: 'unmounted' },
-  { pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+): Resync done\b/, kind: 'resync-finished' },
-  { pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+): Online verify +done\b/, kind: 'verify-finished' },
-  { pattern: /^drbd (?<subject>[^\s:]+): PingAck did not arrive in time/, kind: 'replication-silent' },
-  { pattern: /^NFSD: .*(?:starting|Starting) \d+-second grace period/, kind: 'grace-begun' },
-  { pattern: /^NFSD: .*(?:ending|skipping) NFSv4 (?:recovery|grace) period/, kind: 'grace-ended' },
-  { pattern: /^lockd: failed to reclaim lock for pid \d+/, kind: 'lock-not-reclaimed' },
-  { pattern: /^NFS: \w+: Lock reclaim failed!/, kind: 'lock-not-reclaimed' },
-  { pattern: /^nfs: server (?<subject>\S+) not responding/, kind: 'server-silent' },
-  { pattern: /^nfs: server (?<subject>\S+) OK/, kind: 'server-answers' },
-  { pattern: /^(?<subject>connection\d+:\d+): ping timeout of \d+ secs expired/, kind: 'session-silent' },
-  { pattern: /^(?<subject>connection\d+:\d+): detected conn error/, kind: 'session-lost' },
-  { pattern: /^(?<subject>session\d+): session recovery timed out/, kind: 'session-given-up' },
+  ...drbdKernelMeanings,
+  ...nfsKernelMeanings,
+  ...iscsiKernelMeanings,
   { pattern: /^\w+: \(slave (?<subject>\w+)\): link status definitely down/, kind: 'slave-down' },
   { pattern: /^\w+: \(slave (?<subject>\w+)\): link status definitely up/, kind: 'slave-up' },
   {
@@ -46,4 +40,49 @@ export function isKernelCrash(line: string): boolean {
   return /^(?:BUG: |Oops: |kernel BUG at |general protection fault|Kernel panic - (?!not syncing: sysrq ))/.test(
     line,
   );
+}
+
+/** The kernel, systemd, and the programs that every server runs. */
+export const linuxWording = {
+  labels: {
+    'manager-begun': /^systemd: Started (?<resource>heartbeat|keepalived|pacemaker)\.service/,
+    'fs-stopped':
+      /^(?:EXT4-fs|XFS) \((?<resource>[\w-]+)\): .*(?:Remounting filesystem read-only|Shutting down filesystem)/,
+    'fs-errors':
+      /^(?:EXT4-fs|XFS) (?:error )?\((?:device )?(?<resource>[\w-]+)\)(?:(?<=error \(.*)|.*(?:with errors|[Cc]orrupt))/,
+  },
+  topics: { 'file-systems': /^(?:EXT4|XFS)/ },
+  trouble: [/Scheduled restart|unmet condition|ordering cycle|repeated too quickly/],
+  noise: [
+    // Programs that have nothing to do with the cluster, and what every boot logs.
+    /^(?:chronyd|rsyslogd|sshd|cron|dbus-daemon|systemd-\w+|\(udev-worker\)|lab-\w+)\b|systemd-ssh-generator|pam_unix/,
+    /^(?:Kernel )?command line:|^(?:acpi|pci|tsc|x86|audit|clocksource|Modules linked)|module verification/,
+    /^systemd: (?:systemd-|getty|first-boot|\S*gss).*unmet condition|\(Condition(?!Path|File)|\(Condition\w+=!?\/(?:sys|proc)\//,
+    /hung_task_timeout|callbacks suppressed/,
+  ],
+} satisfies Wording;
+
+/** Returns the unit whose failure systemd reports with this line. */
+export const failedUnitIn = (text: string): string | undefined =>
+  /^systemd: (\S+)\.service: Failed with result/.exec(text)?.[1];
+
+/** Returns the lines with which the output of a console shows a crash, and ends with a halt. */
+export function crashAndHaltIn(printed: string): Record<'crash' | 'halt', string | undefined> {
+  const lines = printed
+    .trim()
+    .split('\n')
+    .map((line) => line.replace(/^.*?\[ *\d+\.\d+\] +/, '').trim());
+  const halt = lines.slice(-1).find((line) => /^reboot: (?:System halted|Power down)$/.test(line));
+  return { crash: lines.find(isKernelCrash), halt };
+}
+
+/**
+ * Returns what a kernel has printed when it was reset by its watchdog, through sysrq, or by `reboot -f` (as
+ * after a failed stop of heartbeat).
+ */
+export function resetIn(printed: string): { message: string; isReboot: boolean } | undefined {
+  const message = /softdog: Initiating system reboot|sysrq: Resetting|reboot: Restarting system/.exec(
+    printed,
+  )?.[0];
+  return message === undefined ? undefined : { message, isReboot: message.startsWith('reboot') };
 }

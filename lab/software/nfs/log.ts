@@ -2,6 +2,7 @@ import type { Monitor, MonitorEvent } from '../../stack.ts';
 import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import { stampOf } from '../syslog.ts';
+import type { Meanings, Wording } from '../wording.ts';
 
 const everySeconds = 0.1;
 
@@ -34,3 +35,21 @@ export function parseGraceLine(line: string): MonitorEvent<EventKind> | undefine
     guestMs: stamped.guestMs,
   };
 }
+
+/** Maps the kernel's messages about the NFS server and client to events. */
+export const nfsKernelMeanings: Meanings = [
+  { pattern: /^NFSD: .*(?:starting|Starting) \d+-second grace period/, kind: 'grace-begun' },
+  { pattern: /^NFSD: .*(?:ending|skipping) NFSv4 (?:recovery|grace) period/, kind: 'grace-ended' },
+  { pattern: /^lockd: failed to reclaim lock for pid \d+/, kind: 'lock-not-reclaimed' },
+  { pattern: /^NFS: \w+: Lock reclaim failed!/, kind: 'lock-not-reclaimed' },
+  { pattern: /^nfs: server (?<subject>\S+) not responding/, kind: 'server-silent' },
+  { pattern: /^nfs: server (?<subject>\S+) OK/, kind: 'server-answers' },
+];
+
+export const nfsWording = {
+  noise: [
+    /Failed to read \/var\/lib\/nfs\/state: Success|cld_pipe_read_msg|cldcb: /,
+    /shutdown host module|nfs-idmapd is not running/,
+  ],
+  firstStart: /^nfsdcld|^lockd|mountd is not running|rmtab backup/,
+} satisfies Wording;

@@ -11,26 +11,15 @@ import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { serverNamed } from '../servers.ts';
 import { hasFenceDevice, heartbeatSteps } from './steps.ts';
 import { parseLog } from '../../../lab/software/syslog.ts';
+import { attemptsCommand, finalFailureIn, refusesToStart } from '../../../lab/software/heartbeat/log.ts';
 
-/**
- * Detects that heartbeat has given up starting the service. 30 s after a failed start, ResourceManager makes
- * the node go standby. After `standby [foreign]`, the usual case, the node never retries its own resources,
- * so the failure is final. After `standby [all]`, the peer may hand the resources back, so wait for a second
- * failure at least 30 s after the first.
- */
+/** Detects that heartbeat has given up starting the service. */
 export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeless {
   return async ({ seen, ask }) => {
-    if (/heartbeat not started/i.test(seen)) return { reason: `heartbeat refuses to start on ${node}` };
+    if (refusesToStart(seen)) return { reason: `heartbeat refuses to start on ${node}` };
     if (!seen.includes('ResourceManager')) return undefined;
-    const log = await ask(
-      "grep -E 'Acquiring resource group|Giving up resources|wants to go standby' /var/log/syslog",
-    );
-    const lines = parseLog(node, log ?? '');
-    const isFinal = lines.at(-1)?.text.endsWith('standby [foreign]') === true;
-    const first = lines.find(({ text }) => text.includes('Giving up'));
-    const last = lines.at(isFinal ? -2 : -1);
-    if (last?.text.includes('Giving up') !== true || (!isFinal && last.atMs - (first?.atMs ?? 0) < 30_000))
-      return undefined;
+    const last = finalFailureIn(parseLog(node, (await ask(attemptsCommand)) ?? ''));
+    if (last === undefined) return undefined;
     const failed = group.find(({ id }) => last.text.endsWith(` ${id}`));
     const what = failed === undefined ? 'the resources' : `${failed.type} (${placeText(failed.at)})`;
     return {

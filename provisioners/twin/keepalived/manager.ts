@@ -5,7 +5,6 @@ import type { Ending } from '../../../lab/results/phases.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import type { OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { termsOf } from '../../model/budget.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
@@ -15,7 +14,7 @@ import { startUnit } from '../boot-script.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
-import { parseKeepalivedLine } from '../../../lab/software/keepalived/log.ts';
+import { parseKeepalivedLine, entersFault, lastStateCommand } from '../../../lab/software/keepalived/log.ts';
 import { drbdSilenceMs } from '../../../lab/software/drbd/timers.ts';
 import { advertSecondsOf, detectionTimer } from '../../../lab/software/keepalived/timers.ts';
 
@@ -109,9 +108,9 @@ function modelOf(layout: Layout, settings: Settings): Manager {
       ],
     }),
     obstacles: (server) => ({
-      commands: { vrrp: `grep -aiF ${shellQuote(`(${name}) Entering `)} ${clusterLog} | tail -n 1` },
+      commands: { vrrp: lastStateCommand(name, clusterLog) },
       read: (output) =>
-        /entering fault/i.test(output('vrrp'))
+        entersFault(output('vrrp'))
           ? [condition(`${server} could take over`, 'FAULT', `keepalived on ${server} is in the FAULT state`)]
           : [],
     }),
