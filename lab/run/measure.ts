@@ -17,7 +17,7 @@ import { takeFinalReadings, waitForClients, type FinalReadings } from './stage/a
 import { recordOfFacts, withExpectations, type RunMaterial } from './record/build-record.ts';
 import { watchConsoles } from './observe/consoles.ts';
 import { delayFirstFault, drawFaultDelay, type Repeat } from './stage/fault-delay.ts';
-import { collectLogs } from './stage/final-state.ts';
+import { collectLogs } from './cluster/collect-logs.ts';
 import { hostFacts } from './observe/host-facts.ts';
 import type { HealthyInspection } from './inspection/inspect-lab.ts';
 import { startJournal, type Journal } from './observe/journal.ts';

@@ -8,6 +8,7 @@ import { whyUnsupported } from '../stack/provider-support.ts';
 import { InfrastructureError } from '../util/errors.ts';
 import { shellQuote } from '../util/programs/shell-quote.ts';
 import { emptyRecord } from './record/build-record.ts';
+import { saveRecord } from './record/save-record.ts';
 import { readHealthyInspection } from './inspection/inspect-lab.ts';
 import { labDirectory, markDirty, readLabJson } from './cluster/lab-folder.ts';
 import { measure, type MeasureOptions } from './measure.ts';
@@ -87,15 +88,4 @@ export async function runOnLab(
     if (captureFolder !== undefined) await rm(captureFolder, { recursive: true, force: true });
     lab.close();
   }
-}
-
-/** Adds the run to the results folder, completely or not at all. @throws HostError if it cannot be written */
-export async function saveRecord(
-  record: RunRecord,
-  { outDirectory, night, progress }: Pick<ScenarioOptions, 'outDirectory' | 'night' | 'progress'>,
-  files: ReadonlyMap<string, string> = new Map(),
-): Promise<{ record: RunRecord; directory: string }> {
-  const { directory, note } = await openStore(outDirectory).keep(record, { night: night ?? null, files });
-  if (note !== undefined) progress.note(note);
-  return { record, directory };
 }

@@ -13,7 +13,7 @@ import { labNameOf } from './lab-name.ts';
 import type { KnownParts, PlannedCell } from './matrix.ts';
 import { needsAttention, tasksInOrder, type CellHistory, type Task } from './order.ts';
 import type { HasCapacity } from './schedule.ts';
-import type { RunHost } from '../../run/run-once.ts';
+import type { RunHost } from '../workers/runner.ts';
 import { isFromOlderVersion, type KnownLab, type OwnStack } from '../../run/cluster/lab-folder.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 import { readOrEmpty } from '../../util/files/files.ts';

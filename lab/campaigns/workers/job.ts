@@ -1,6 +1,7 @@
 import type { Provider } from '../../provider.ts';
 import type { TwinFacts } from '../../results/cluster/twin-facts.ts';
-import type { FinishedRun, RunOptions } from '../../run/run-once.ts';
+import type { FinishedRun } from '../../run/record/save-record.ts';
+import type { RunOptions } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import type { ExitCode } from '../../util/errors.ts';
 import type { StepId } from '../../util/progress.ts';

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { emptyRecord } from '../../run/record/build-record.ts';
 import { drawFaultDelay } from '../../run/stage/fault-delay.ts';
-import type { FinishedRun, runOnce } from '../../run/run-once.ts';
+import type { FinishedRun } from '../../run/record/save-record.ts';
+import type { runOnce } from '../../run/run-once.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
-import { saveRecord } from '../../run/scenario-run.ts';
+import { saveRecord } from '../../run/record/save-record.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { scenarioFiles } from '../../scenario.ts';
 import { HostError } from '../../util/errors.ts';

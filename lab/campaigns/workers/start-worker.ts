@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { FinishedRun } from '../../run/run-once.ts';
+import type { FinishedRun } from '../../run/record/save-record.ts';
 import { HostError, InterruptedError, InfrastructureError, UsageError, exitCode } from '../../util/errors.ts';
 import { nodeArguments } from '../../util/programs/node-arguments.ts';
 import type { Progress } from '../../util/progress.ts';

@@ -3,7 +3,7 @@ import type { Cell } from '../../stack/settings-grid.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { RunRecord } from '../../results/record.ts';
 import type { Repeat } from '../../run/stage/fault-delay.ts';
-import { cannotComeUp } from '../../run/run-once.ts';
+import { cannotComeUp } from '../../run/record/came-up.ts';
 import { runInParallel } from './side-by-side.ts';
 import { namedValues } from '../../util/text/counted.ts';
 

@@ -16,7 +16,7 @@ import { checkedUrl, readNightConfig } from '../../campaigns/nightly/config.ts';
 import { readOrEmpty } from '../../util/files/files.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 import { examplesText } from '../help.ts';
-import type { FinishedRun } from '../../run/run-once.ts';
+import type { FinishedRun } from '../../run/record/save-record.ts';
 
 export const examples: Examples = [
   ['lab report', 'the latest run'],

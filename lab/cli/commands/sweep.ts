@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { durationsOf } from '../../campaigns/nightly/plan-night.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { runUnattended } from '../../run/run-once.ts';
+import { runUnattended } from '../../campaigns/workers/runner.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { axesOf, cellsOf, type Cell } from '../../stack/settings-grid.ts';

@@ -14,7 +14,7 @@ import {
   type Outcome,
   type Try,
 } from '../../results/hunts/hunt.ts';
-import { cannotComeUp } from '../../run/run-once.ts';
+import { cannotComeUp } from '../../run/record/came-up.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';

@@ -1,6 +1,6 @@
 import { serversOf } from '../../machines/topology.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { cameUp } from '../../run/run-once.ts';
+import { cameUp } from '../../run/record/came-up.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { columns } from '../help.ts';
 import { isRunning } from './known-labs.ts';

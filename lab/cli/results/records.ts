@@ -13,7 +13,7 @@ import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
 import { judgeRun } from '../../run/record/judge-run.ts';
 import { scenarios } from '../registry.ts';
-import type { FinishedRun } from '../../run/run-once.ts';
+import type { FinishedRun } from '../../run/record/save-record.ts';
 import { measurementChecks } from '../../checks/parts/measurement-checks.ts';
 
 /** Names of the runs in a results folder: the unreadable ones, then the others from oldest to newest. */

@@ -11,7 +11,7 @@ import type { RunRecord } from '../../results/record.ts';
 import { renderSweepHtml } from '../../../reports/sweep/html.ts';
 import { renderSweep } from '../../../reports/sweep/text.ts';
 import { sweepOf } from '../../../reports/sweep/sweep.ts';
-import type { FinishedRun } from '../../run/run-once.ts';
+import type { FinishedRun } from '../../run/record/save-record.ts';
 
 /** File name of the HTML overview of several runs, in the results folder. */
 const runsPage = 'runs.html';

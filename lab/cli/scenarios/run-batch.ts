@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { RunRecord } from '../../results/record.ts';
-import { cameUp } from '../../run/run-once.ts';
+import { cameUp } from '../../run/record/came-up.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';

@@ -22,7 +22,7 @@ import type { Health } from '../../stack.ts';
 import { unlessBroken } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/time/wait.ts';
 import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
-import { collectLogs } from '../stage/final-state.ts';
+import { collectLogs } from './collect-logs.ts';
 import { inspectedClusterOf } from './cluster-facts.ts';
 import {
   healthyFile,

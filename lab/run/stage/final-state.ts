@@ -1,9 +1,8 @@
-import { NotRecoveredError, messageOf, ignoring } from '../../util/errors.ts';
+import { NotRecoveredError, ignoring } from '../../util/errors.ts';
 import type { Lab } from '../../provider.ts';
 import { lacksReplicas } from '../../results/cluster/twin-facts.ts';
 import { problemsOf } from '../../results/cluster/health.ts';
 import type { FinalState, RunRecord } from '../../results/record.ts';
-import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { PollResult } from '../../util/time/wait.ts';
 import type { Health, ReadBackResult } from '../../stack.ts';
 import { waitForCluster, type WaitContext } from './cluster-waits.ts';
@@ -94,38 +93,4 @@ export async function readVersions(lab: Lab, command: string): Promise<RunRecord
     }),
   );
   return Object.fromEntries(entries);
-}
-
-const keptBytes = 2_000_000;
-
-/** Returns console output and log files of every node. The keys are paths below the folder of the run. */
-export async function collectLogs(
-  lab: Lab,
-  paths: readonly string[],
-  { hurry = false } = {},
-): Promise<Map<string, string>> {
-  const files = new Map<string, string>();
-  // Read the consoles (files on the host) first, so that host I/O timing cannot change the order in which the
-  // guests are queried.
-  for (const machine of lab.machines)
-    files.set(`nodes/${machine.name}/console.log`, await lab.console(machine.name, 2000));
-  await Promise.all(
-    lab.machines.map(async (machine) => {
-      for (const path of paths) {
-        const name = `nodes/${machine.name}/${path.split('/').at(-1) ?? 'log'}`;
-        try {
-          const { stdout } = await machine.exec(
-            `[ ! -r ${shellQuote(path)} ] || tail -c ${keptBytes} ${shellQuote(path)}`,
-            { timeoutMs: hurry ? 5000 : 30_000 },
-          );
-          if (stdout !== '') files.set(name, stdout);
-        } catch (error) {
-          // Skip the node's other files, because each of them would time out as well.
-          files.set(name, `could not be read: ${messageOf(error)}\n`);
-          return;
-        }
-      }
-    }),
-  );
-  return files;
 }

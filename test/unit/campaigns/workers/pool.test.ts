@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
-import type { FinishedRun } from '../../../../lab/run/run-once.ts';
+import type { FinishedRun } from '../../../../lab/run/record/save-record.ts';
 import { HostError, InterruptedError } from '../../../../lab/util/errors.ts';
 import { silent } from '../../../../lab/util/progress.ts';
 import { copyFrozen, openPoolFolder, removeOrphans } from '../../../../lab/campaigns/workers/copies.ts';

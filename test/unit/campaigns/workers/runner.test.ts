@@ -2,14 +2,15 @@ import { expect } from 'chai';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { RunRecord } from '../../../lab/results/record.ts';
-import { cameUp, runUnattended } from '../../../lab/run/run-once.ts';
-import type { Scenario } from '../../../lab/scenario.ts';
-import { openStore } from '../../../lab/store/open-store.ts';
-import { HostError, InterruptedError, UsageError } from '../../../lab/util/errors.ts';
-import { failureOf } from '../../fakes/failure.ts';
-import { fakeLab } from '../../fakes/lab.ts';
-import { fakeSpec, heardProgress } from '../../fakes/stack.ts';
+import type { RunRecord } from '../../../../lab/results/record.ts';
+import { cameUp } from '../../../../lab/run/record/came-up.ts';
+import { runUnattended } from '../../../../lab/campaigns/workers/runner.ts';
+import type { Scenario } from '../../../../lab/scenario.ts';
+import { openStore } from '../../../../lab/store/open-store.ts';
+import { HostError, InterruptedError, UsageError } from '../../../../lab/util/errors.ts';
+import { failureOf } from '../../../fakes/failure.ts';
+import { fakeLab } from '../../../fakes/lab.ts';
+import { fakeSpec, heardProgress } from '../../../fakes/stack.ts';
 
 const scenario: Scenario = {
   name: 'test',

@@ -1,0 +1,47 @@
+import type { RunRecord } from '../../results/record.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
+import { emptyRecord } from '../../run/record/build-record.ts';
+import { saveRecord, type FinishedRun } from '../../run/record/save-record.ts';
+import { runOnce, type RunOptions } from '../../run/run-once.ts';
+import type { Scenario } from '../../scenario.ts';
+import { InterruptedError, LabError, UsageError, messageOf } from '../../util/errors.ts';
+import type { Progress } from '../../util/progress.ts';
+
+/** What unattended runs need from the CLI. */
+export interface RunHost {
+  /** Makes sure that this host can run the lab. @throws HostError saying what is missing */
+  ready(spec: LabSpec, progress: Progress): Promise<void>;
+  /** Runs a scenario, e.g. in a worker process. If unset, scenarios run in this process. */
+  run?: typeof runOnce | undefined;
+  /** Writes the HTML report of a run next to its record. */
+  writePage(record: RunRecord, directory: string): Promise<unknown>;
+}
+
+/**
+ * Runs a scenario once as part of a sweep or a night, which continues whatever happens: if the lab cannot run
+ * it, the record says why and has the verdict unknown.
+ * @throws InterruptedError; HostError if even that record cannot be written; UsageError and bugs, which would
+ *   recur in every run
+ */
+export async function runUnattended(
+  spec: LabSpec,
+  scenario: Scenario,
+  options: RunOptions,
+  host: RunHost,
+): Promise<RunRecord> {
+  const { progress, signal } = options;
+  const attempt = async (): Promise<FinishedRun> => {
+    await host.ready(spec, progress);
+    return await (host.run ?? runOnce)(spec, scenario, options);
+  };
+  const finished = await attempt().catch(async (error: unknown) => {
+    if (signal.aborted || error instanceof InterruptedError) throw new InterruptedError();
+    if (!(error instanceof LabError) || error instanceof UsageError) throw error;
+    progress.note(`failed: ${error.message}`);
+    return await saveRecord(emptyRecord(spec, scenario, error.message), options);
+  });
+  await host.writePage(finished.record, finished.directory).catch((error: unknown) => {
+    progress.note(`its report could not be written: ${messageOf(error)}`);
+  });
+  return finished.record;
+}
