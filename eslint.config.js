@@ -71,20 +71,32 @@ export const mayImport = {
   // running, keeping, judging and showing
   'lab/run/analysis': 'lab/results lab/scenario.ts lab/stack',
   'lab/run/inspection': 'lab/machines lab/own-cluster lab/provider.ts lab/results lab/util',
+  'lab/run/cluster':
+    'lab/fault.ts lab/machines lab/machines/fabric lab/provider.ts lab/results lab/results/state lab/run/inspection lab/software ' +
+    'lab/stack lab/stack.ts lab/stack/plans lab/util',
+  'lab/run/observe':
+    'lab/explain lab/fault.ts lab/machines lab/machines/fabric lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/cluster ' +
+    'lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
+  'lab/run/stage':
+    'lab/fault.ts lab/machines lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/cluster lab/run/inspection ' +
+    'lab/run/observe lab/run/writers lab/scenario.ts lab/stack lab/stack.ts lab/util',
+  'lab/run/record':
+    'lab/check.ts lab/checks lab/explain lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/analysis lab/run/cluster ' +
+    'lab/run/observe lab/run/stage lab/run/writers lab/scenario.ts lab/software lab/stack lab/stack.ts lab/store lab/util',
   'lab/run':
-    'lab/explain lab/run/analysis lab/run/inspection lab/check.ts lab/checks lab/machines/fabric lab/fault.ts lab/machines lab/stack/plans lab/probe.ts lab/provider.ts ' +
-    'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/results/state lab/software lab/store lab/util lab/run/writers',
+    'lab/results lab/run/cluster lab/run/inspection lab/run/observe lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/store lab/util',
   // It may import no provider and no fault, so nothing that changes a machine is within its reach.
   'lab/real-cluster':
-    'lab/machines lab/probe.ts lab/results lab/run lab/run/analysis lab/run/inspection lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
+    'lab/machines lab/probe.ts lab/results lab/run/analysis lab/run/inspection lab/run/observe lab/run/record lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
   'lab/campaigns/workers':
-    'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/inspection lab/scenario.ts lab/stack lab/stack.ts lab/util',
+    'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/cluster lab/run/inspection ' +
+    'lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/stack.ts lab/util',
   'lab/campaigns/hunt':
     'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
   'lab/store': 'lab/results lab/software lab/util',
   'lab/campaigns/nightly/regressions': 'lab/results lab/store lab/util',
   'lab/campaigns/nightly':
-    'lab/machines/host lab/campaigns/nightly/regressions lab/machines lab/stack/plans lab/provider.ts lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts ' +
+    'lab/machines/host lab/campaigns/nightly/regressions lab/machines lab/stack/plans lab/provider.ts lab/results lab/run/cluster lab/run/record lab/scenario.ts lab/stack lab/stack.ts ' +
     'lab/store lab/util lab/campaigns/workers',
   reports: 'lab/advice lab/explain lab/own-cluster/audit lab/results lab/results/state lab/software lab/util',
 };

@@ -1,42 +1,132 @@
+import type { RunRecord } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
-import { startLockWatch } from './writers/lock-watch.ts';
-import { startWriter } from './writers/start-writer.ts';
-import type { FinishedRun } from './record/save-record.ts';
-import { labDirectory, withLock } from './cluster/lab-folder.ts';
-import { runOnLab, type ScenarioOptions } from './scenario-run.ts';
+import { whyUnsupported } from '../stack/provider-support.ts';
+import { openStore } from '../store/open-store.ts';
+import { unlessBroken } from '../util/concurrent.ts';
+import { hostWork, labClock } from '../util/time/lab-clock.ts';
+import { collectLogs } from './cluster/collect-logs.ts';
+import { identityOf, labDirectory, lockLab, markDirty } from './cluster/lab-folder.ts';
+import { pristineLab } from './cluster/life-cycle.ts';
 import type { LabSpec } from './cluster/spec.ts';
+import { readHealthyInspection } from './inspection/inspect-lab.ts';
+import { startJournal } from './observe/journal.ts';
+import { openSession, type ClientPrograms } from './observe/session.ts';
+import { emptyRecord, recordOfFacts, type RunMaterial } from './record/build-record.ts';
+import { openCaptureFolder } from './record/capture-folder.ts';
+import { judgeFacts } from './record/judge-facts.ts';
+import {
+  saveFacts,
+  saveRecord,
+  saveVerdict,
+  type FinishedRun,
+  type SaveOptions,
+} from './record/save-record.ts';
+import { abortRun, type Played } from './stage/abort.ts';
+import { takeFinalReadings } from './stage/after-scenario.ts';
+import { delayFirstFault, drawFaultDelay, type Repeat } from './stage/fault-delay.ts';
+import { playScenario } from './stage/play-scenario.ts';
+import { openStage } from './stage/stage.ts';
 
-export type RunOptions = Omit<ScenarioOptions, 'startWriter' | 'startLockWatch' | 'breakpoint'>;
-
-/** Runs a scenario once on the lab, which is restored or provisioned first. */
-export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOptions): Promise<FinishedRun> {
-  return await withLock(labDirectory(spec.home, spec.name), `running ${scenario.name}`, () =>
-    runOnLab(spec, scenario, { ...options, startWriter, startLockWatch }),
-  );
+export interface RunOptions extends SaveOptions {
+  /** Earlier runs, to predict the stalls of this one. Runs that are not comparable are ignored. */
+  earlier?: readonly RunRecord[];
+  /** Delays the first fault by a random time. */
+  repeat?: Repeat;
+  /** Keeps every frame of every network as a pcap file beside the record. */
+  capture?: boolean;
+  /** Leaves the machines running if the cluster does not start. */
+  keepsFailedStart?: boolean;
+  /** Called when the lab is restored and healthy, before the scenario begins. */
+  onRestored?: () => Promise<void>;
+  /**
+   * Stops virtual time at this moment of the run, until `pause` has finished. The run then gives up the lock
+   * of the lab, so that other commands can use it.
+   */
+  breakpoint?: { atMs: number; pause: () => Promise<unknown> };
+  clients?: ClientPrograms;
+  signal: AbortSignal;
 }
 
 /**
- * Runs a scenario in virtual time until `atMs`, then leaves everything as it is: the clock is stopped, faults
- * are not healed, and nothing is recorded. The caller must exit this process, because the run is only
- * suspended.
- * @returns false if the run ended before `atMs`
+ * Runs a scenario once, and saves its record. The steps have the numbers of docs/architecture.md.
+ *
+ * If the test setup fails, the record has the verdict `unknown`. The function throws only if the run is
+ * interrupted or hits a bug, if this host cannot run the lab, or if the results folder cannot be written.
+ * Once the scenario has begun, it saves everything that was seen before it throws.
  */
-export async function runUntil(
-  spec: LabSpec,
-  scenario: Scenario,
-  atMs: number,
-  options: RunOptions,
-): Promise<boolean> {
-  const run = (): Promise<boolean> =>
-    new Promise((resolve, reject) => {
-      const pause = (): Promise<never> => {
-        resolve(true);
-        return new Promise(() => undefined);
-      };
-      const breakpoint = { atMs, pause };
-      runOnLab(spec, scenario, { ...options, startWriter, startLockWatch, breakpoint }).then(() => {
-        resolve(false);
-      }, reject);
-    });
-  return await withLock(labDirectory(spec.home, spec.name), `running ${scenario.name}`, run);
+export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOptions): Promise<FinishedRun> {
+  const { outDirectory, earlier = [], repeat, breakpoint, clients, progress, signal } = options;
+  const labFolder = labDirectory(spec.home, spec.name);
+
+  // 1. Take the lock of the cluster, and make sure that the run can be made and saved.
+  await using lock = await lockLab(labFolder, `running ${scenario.name}`);
+  await openStore(outDirectory).makeReady();
+  const unsupported = whyUnsupported(spec.provider, scenario.needs);
+  if (unsupported !== undefined) return await saveRecord(emptyRecord(spec, scenario, unsupported), options);
+
+  // 2. Restore the frozen cluster, or build it.
+  const started = await pristineLab(spec, options);
+  if ('why' in started) {
+    const record = { ...emptyRecord(spec, scenario, started.why), files: [...started.logs.keys()] };
+    return await saveRecord(record, options, started.logs);
+  }
+  using lab = started;
+  await using captures = options.capture === true ? await openCaptureFolder(outDirectory) : undefined;
+  await options.onRestored?.();
+  await markDirty(labFolder, scenario.name);
+  const healthy = readHealthyInspection(labFolder);
+
+  // 3. Start the clock of the run, the monitors on the servers, and the writers on the clients.
+  const journal = startJournal();
+  if (breakpoint !== undefined)
+    labClock.after(breakpoint.atMs, () => void hostWork(lock.release().then(breakpoint.pause)));
+  const faultDelay = repeat === undefined ? null : drawFaultDelay(spec, scenario.name, repeat);
+  const session = await openSession({ spec, lab, journal, clients, captureFolder: captures?.path });
+  const played: Played = { readings: { readBacks: null, final: null, versions: {} } };
+  const abort = await unlessBroken(lab.broken, signal, async (inner) => {
+    const parts = { spec, lab, journal, progress, signal: inner, ...(await session.start(inner)) };
+
+    // 4. Let the scenario inject its faults.
+    const opened = (played.opened = openStage({ ...parts, healthy }));
+    if (faultDelay !== null) opened.stage = delayFirstFault(opened.stage, faultDelay, journal, inner);
+    const { hasRecovered, failedCommand } = await playScenario(scenario, opened, journal, progress);
+    played.failedCommand = failedCommand;
+    await opened.inspector.stop();
+
+    // 5. Let the cluster come to rest, read the writes back, and collect the logs.
+    await takeFinalReadings({ ...parts, session, opened, hasRecovered }, played.readings);
+    return undefined;
+  }).catch((error: unknown) => abortRun(error, played, { journal, progress, signal }));
+  const hurry = signal.aborted;
+  const { pcaps, ...measured } = await session.close({ hurry });
+  const logs = await collectLogs(lab, spec.stack.logFiles, { hurry });
+
+  // 6. Put the facts on one clock, and save them before anything is explained.
+  const material: RunMaterial = {
+    spec,
+    scenario,
+    lab,
+    journal,
+    ...played.readings,
+    ...measured,
+    broken: abort?.reason ?? null,
+    blow: faultDelay,
+    earlier,
+    inspections: {
+      healthy: healthy?.inspection ?? null,
+      outages: played.opened?.inspector.inspections ?? [],
+    },
+    hostFacts: session.readHostFacts(),
+    stage: played.opened?.result ?? { windows: [], faults: [], expectedActive: '' },
+    logs,
+    files: [...logs.keys(), ...pcaps],
+  };
+  const facts = { ...recordOfFacts(material), lab: await identityOf(labFolder) };
+  const directory = await saveFacts(facts, logs, options);
+  await captures?.moveTo(directory, pcaps);
+
+  // 7. Explain the record, and run the checks.
+  const { record, fatal } = judgeFacts(facts, material, played.failedCommand);
+  await saveVerdict({ record, directory }, abort?.fatal ?? fatal, options);
+  return { record, directory };
 }

@@ -18,7 +18,7 @@ export interface Job {
   provider: NonNullable<Provider['copyOptions']>;
   /** `file` is set only for a user's own scenario file. */
   scenario: { name: string; file: { path: string; changedMs: number } | undefined };
-  options: Omit<RunOptions, 'progress' | 'signal' | 'onRestored'>;
+  options: Omit<RunOptions, 'progress' | 'signal' | 'onRestored' | 'breakpoint' | 'clients'>;
   /** The folder that contains the files of all workers of this command. */
   pool: string;
   /** The folder with the snapshot of the cluster, from which the workers make their copies. */

@@ -4,7 +4,7 @@ import { firstDifferenceLines } from '../../../reports/compare/text.ts';
 import { moment } from '../../../reports/shared/figures.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { observerVersion } from '../../run/observe/host-facts.ts';
-import { runUntil } from '../../run/run-once.ts';
+import { runUntil } from '../../run/run-until.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { keptClusterHelp } from '../labs/kept-cluster.ts';

@@ -3,7 +3,7 @@ import { readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { HostError, messageOf } from '../../util/errors.ts';
-import { holdLock, lockPurpose } from '../../util/files/file-lock.ts';
+import { holdLock, lockPurpose, type Lock } from '../../util/files/file-lock.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
 
@@ -141,6 +141,12 @@ export function readLabJson(directory: string): Promise<LabDescription | undefin
   return readDescription(directory, 'lab.json');
 }
 
+/** Returns what a record stores of its lab, so that a replay can tell whether it is still the same. */
+export async function identityOf(directory: string): Promise<{ name: string; createdAt: string } | null> {
+  const known = await readLabJson(directory);
+  return known === undefined ? null : { name: known.name, createdAt: known.createdAt };
+}
+
 /** Reads the description of a lab whose first start is under way, or has failed. */
 export function readUnfinishedJson(directory: string): Promise<LabDescription | undefined> {
   return readDescription(directory, unfinishedFile);
@@ -193,12 +199,17 @@ export async function markClean(directory: string): Promise<void> {
   await rm(join(directory, 'dirty'), { force: true });
 }
 
-/** Runs `work` with the lock of the lab. @throws HostError naming the process that holds the lock */
-export async function withLock<T>(directory: string, purpose: string, work: () => Promise<T>): Promise<T> {
+/** @throws HostError naming the process that holds the lock of the lab */
+export async function lockLab(directory: string, purpose: string): Promise<Lock & AsyncDisposable> {
   await makeFolder(directory, { mode: 0o700 }).catch(async (error: unknown) => {
     throw await inaccessible(dirname(directory), error);
   });
-  await using _lock = await holdLock(lockFile(directory), purpose, { what: `lab ${basename(directory)}` });
+  return await holdLock(lockFile(directory), purpose, { what: `lab ${basename(directory)}` });
+}
+
+/** Runs `work` with the lock of the lab. @throws HostError naming the process that holds the lock */
+export async function withLock<T>(directory: string, purpose: string, work: () => Promise<T>): Promise<T> {
+  await using _lock = await lockLab(directory, purpose);
   return await work();
 }
 

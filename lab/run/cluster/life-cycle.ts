@@ -55,7 +55,37 @@ export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab & 
     );
   const lab = await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });
   if (lab === undefined) throw new InfrastructureError(`lab '${spec.name}' is not running`, hint);
+  return disposable(lab);
+}
+
+function disposable(lab: Lab): Lab & Disposable {
   return Object.assign(lab, { [Symbol.dispose]: lab.close.bind(lab) });
+}
+
+/** Why a lab did not come up, and the console output and log files of its machines. */
+export interface FailedStart {
+  why: string;
+  logs: ReadonlyMap<string, string>;
+}
+
+/**
+ * Returns the lab exactly as it was frozen, and provisions it first if necessary. The caller holds its lock.
+ * @throws HostError if this host cannot run the lab; InterruptedError
+ */
+export async function pristineLab(
+  spec: LabSpec,
+  options: { keepsFailedStart?: boolean; progress: Progress; signal: AbortSignal },
+): Promise<(Lab & Disposable) | FailedStart> {
+  const { keepsFailedStart = false, progress, signal } = options;
+  let logs: FailedStart['logs'] = new Map();
+  const onFailedLogs = (files: typeof logs): void => void (logs = files);
+  try {
+    const { lab } = await bringUp(spec, progress, signal, { pristine: true, keepsFailedStart, onFailedLogs });
+    return disposable(lab);
+  } catch (error) {
+    if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
+    return { why: `the lab did not come up: ${error.message}`, logs };
+  }
 }
 
 /** Injects a fault by hand into a running lab. The next command that needs a healthy lab restores it. */

@@ -4,23 +4,32 @@ import type { RunRecord } from '../../results/record.ts';
 import { clientsOf } from '../../machines/topology.ts';
 import { together } from '../../util/concurrent.ts';
 import { applicationsOf, type Applications } from '../writers/applications.ts';
-import type { LockWatch, StartLockWatch } from '../writers/lock-watch.ts';
+import { startLockWatch, type LockWatch, type StartLockWatch } from '../writers/lock-watch.ts';
+import { startWriter } from '../writers/start-writer.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from '../cluster/spec.ts';
 import { startWatchdogs, type Watchdogs } from './watchdogs.ts';
 import { startObservers, type Observers } from './observers.ts';
 import { join } from 'node:path';
 import { HostError } from '../../util/errors.ts';
-import type { FaultParts } from '../stage/stage-faults.ts';
+import { watchConsoles } from './consoles.ts';
+import { hostFacts } from './host-facts.ts';
 import { ensureRunning } from '../writers/writer-waits.ts';
 import { mainWorkload, serviceOfClient } from '../../stack/lookups.ts';
+
+/** Starts the programs that run on the clients. */
+export interface ClientPrograms {
+  startWriter: StartWriter;
+  /** If unset, file locks are not tested. */
+  startLockWatch?: StartLockWatch;
+}
 
 interface SessionParts {
   spec: LabSpec;
   lab: Lab;
   journal: Journal;
-  startWriter: StartWriter;
-  startLockWatch: StartLockWatch | undefined;
+  /** Default: the real writers and the real lock test. */
+  clients?: ClientPrograms | undefined;
   /** Folder for packet captures; without it there are none. */
   captureFolder: string | undefined;
 }
@@ -37,10 +46,16 @@ export interface Session {
   stopWriters(options: { hurry: boolean }): Promise<readonly WriterData[]>;
   /** Stops whatever was started, even if `start` failed halfway. */
   close(options: { hurry: boolean }): Promise<SessionResult>;
+  /** Returns the facts about the host, with its load since the session was opened. */
+  readHostFacts: () => Record<string, string>;
 }
 
-export interface RunningSession extends Pick<FaultParts, 'observers' | 'writers'> {
+export interface RunningSession {
+  observers: Pick<Observers, 'leave' | 'rejoin'>;
+  writers: readonly RunningWriter[];
   applications: Applications;
+  /** Checks the consoles for servers that have halted themselves or crashed. */
+  noteCrashes: () => Promise<void>;
 }
 
 interface SessionResult extends Pick<RunRecord, 'load' | 'locks' | 'applications'> {
@@ -48,9 +63,11 @@ interface SessionResult extends Pick<RunRecord, 'load' | 'locks' | 'applications
   pcaps: string[];
 }
 
-export function newSession(parts: SessionParts): Session {
-  const { spec, lab, journal, startWriter, startLockWatch, captureFolder } = parts;
+export async function openSession(parts: SessionParts): Promise<Session> {
+  const { spec, lab, journal, clients = { startWriter, startLockWatch }, captureFolder } = parts;
   const { stack, settings, edition } = spec;
+  const readHostFacts = hostFacts(lab);
+  const noteCrashes = await watchConsoles(lab, journal);
   const writers: RunningWriter[] = [];
   let observers: Observers | undefined;
   let watchdogs: Watchdogs | undefined;
@@ -65,14 +82,14 @@ export function newSession(parts: SessionParts): Session {
       observers = await startObservers(lab, spec, stack.service(edition), journal);
       // Skip the watchdogs in virtual time, where a busy host cannot affect the machines.
       if (lab.accelerator !== 'virtual') watchdogs = await startWatchdogs(lab, journal);
-      lock = await startLockWatch?.(lab, workload, { runStartMs, signal });
+      lock = await clients.startLockWatch?.(lab, workload, { runStartMs, signal });
       if (captureFolder !== undefined) stopCaptures = await startCaptures(lab, captureFolder);
       for (const { name } of clientsOf(lab.topology)) {
         const service = serviceOfClient(stack, settings, name);
-        writers.push(await startWriter(lab, name, service.workload, runStartMs));
+        writers.push(await clients.startWriter(lab, name, service.workload, runStartMs));
       }
       await applications.start(signal);
-      return { observers: combineObservers(observers, watchdogs), writers, applications };
+      return { observers: combineObservers(observers, watchdogs), writers, applications, noteCrashes };
     },
 
     checkLock: async (timeoutMs, signal) => {
@@ -92,13 +109,19 @@ export function newSession(parts: SessionParts): Session {
       const load = (await watchdogs?.stop()) ?? null;
       await observers?.stop({ hurry });
       const pcaps = (await stopCaptures?.().catch(() => [])) ?? [];
+      await noteCrashes();
       return { data, locks, load, pcaps, ...(results.length > 0 && { applications: results }) };
     },
+
+    readHostFacts,
   };
 }
 
 /** Makes the observers and the watchdogs leave and rejoin a node together. */
-function combineObservers(observers: Observers, watchdogs: Watchdogs | undefined): FaultParts['observers'] {
+function combineObservers(
+  observers: Observers,
+  watchdogs: Watchdogs | undefined,
+): RunningSession['observers'] {
   return {
     leave: (node) => {
       observers.leave(node);

@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 import { judgeRun } from '../../../../lab/run/record/judge-run.ts';
-import { labDirectory, withLock } from '../../../../lab/run/cluster/lab-folder.ts';
-import { runOnLab } from '../../../../lab/run/scenario-run.ts';
+import { runOnce } from '../../../../lab/run/run-once.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import type { Stage } from '../../../../lab/scenario.ts';
 import type { MonitorEvent } from '../../../../lab/stack.ts';
@@ -74,18 +73,18 @@ async function run(events: readonly TimelineEvent[], writers?: Parameters<typeof
   try {
     const scenario = { name: 'a', title: 'a', question: '', needs: [], checks: [], run: play };
     const { record } = await inFolder((outDirectory) =>
-      withLock(labDirectory(spec.home, spec.name), 'test', () =>
-        runOnLab(spec, scenario, {
-          outDirectory,
-          progress: silent,
-          signal: new AbortController().signal,
+      runOnce(spec, scenario, {
+        outDirectory,
+        progress: silent,
+        signal: new AbortController().signal,
+        clients: {
           startWriter: async (...given) => {
             const writer = await startWriter(...given);
             const stop = writer.stop.bind(writer);
             return Object.assign(writer, { stop: () => ((times.stopped = nowMs / 1000), stop()) });
           },
-        }),
-      ),
+        },
+      }),
     );
     const verdict = record.checks.find(({ name }) => name === 'came-to-rest')?.verdict;
     for (const checks of [undefined, []])

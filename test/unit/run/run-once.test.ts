@@ -3,15 +3,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { seededRandom } from '../../../lab/util/seeded-random.ts';
-import { CommandError, HostError, InterruptedError, InfrastructureError } from '../../../lab/util/errors.ts';
+import {
+  CommandError,
+  HostError,
+  InterruptedError,
+  InfrastructureError,
+  messageOf,
+} from '../../../lab/util/errors.ts';
+import { withResolvers } from '../../../lab/util/concurrent.ts';
 import type { Check } from '../../../lab/check.ts';
 import type { Fault } from '../../../lab/fault.ts';
 import { isDirty, labDirectory, readLabJson, withLock } from '../../../lab/run/cluster/lab-folder.ts';
 import { noNfsLock } from '../../../lab/run/writers/nfs-lock.ts';
 import type { Provider } from '../../../lab/provider.ts';
-import type { Repeat } from '../../../lab/run/stage/fault-delay.ts';
-import { runOnLab } from '../../../lab/run/scenario-run.ts';
-import type { ScenarioOptions } from '../../../lab/run/scenario-run.ts';
+import type { ClientPrograms } from '../../../lab/run/observe/session.ts';
+import { runOnce, type RunOptions } from '../../../lab/run/run-once.ts';
 import type { Scenario } from '../../../lab/scenario.ts';
 import type { Stack } from '../../../lab/stack.ts';
 import { openStore } from '../../../lab/store/open-store.ts';
@@ -82,23 +88,19 @@ describe('a run of a scenario', () => {
       progress,
       run: (
         what: Scenario,
-        options: Pick<ScenarioOptions, 'startLockWatch' | 'breakpoint' | 'night'> & {
-          capture?: boolean;
-          repeat?: Repeat;
-          outDirectory?: string;
-        } = {},
+        {
+          startLockWatch = () =>
+            Promise.resolve({ conclude: () => Promise.resolve(), stop: () => Promise.resolve(noNfsLock) }),
+          ...options
+        }: Partial<RunOptions & Pick<ClientPrograms, 'startLockWatch'>> = {},
       ) =>
-        withLock(labDirectory(spec.home, spec.name), 'test', () =>
-          runOnLab(spec, what, {
-            outDirectory: folder,
-            startWriter: writers.startWriter,
-            startLockWatch: () =>
-              Promise.resolve({ conclude: () => Promise.resolve(), stop: () => Promise.resolve(noNfsLock) }),
-            progress,
-            signal: controller.signal,
-            ...options,
-          }),
-        ),
+        runOnce(spec, what, {
+          outDirectory: folder,
+          clients: { startWriter: writers.startWriter, startLockWatch },
+          progress,
+          signal: controller.signal,
+          ...options,
+        }),
     };
   }
 
@@ -161,6 +163,26 @@ describe('a run of a scenario', () => {
     });
     await run(running, { breakpoint: { atMs: 20, pause: () => atBreakpoint } });
     expect(seen).to.deep.equal([true, false]);
+  });
+
+  it('holds the lock of its lab until it reaches a breakpoint', async () => {
+    const { run, spec } = rig();
+    const tryLock = (): Promise<string> =>
+      withLock(labDirectory(spec.home, spec.name), 'a test', () => Promise.resolve('free')).catch(messageOf);
+    const seen: string[] = [];
+    const { promise: paused, resolve } = withResolvers<undefined>();
+    const atBreakpoint = async (): Promise<void> => {
+      seen.push(await tryLock());
+      resolve(undefined);
+    };
+    await run(
+      scenario(() => paused),
+      {
+        onRestored: async () => void seen.push(await tryLock()),
+        breakpoint: { atMs: 0, pause: atBreakpoint },
+      },
+    );
+    expect(seen).to.deep.equal([`lab one is in use by process ${process.pid} (running test)`, 'free']);
   });
 
   it('waits before its first fault as long as was drawn, and only there, and keeps what the draw follows from', async () => {
