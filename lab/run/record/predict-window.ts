@@ -3,7 +3,7 @@ import { hostClassOf } from '../../results/host-class.ts';
 import { isClientPhase } from '../../results/phases.ts';
 import type { Prediction, RunRecord, Window } from '../../results/record.ts';
 import type { Settings, Stack } from '../../stack.ts';
-import type { OpenedWindow } from '../stage/stage.ts';
+import type { OpenedWindow } from '../stage/stage-windows.ts';
 import { sum } from '../../results/figures.ts';
 import { mainWorkload } from '../../stack/lookups.ts';
 

@@ -5,7 +5,7 @@ import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Budget, MeasuredService } from '../../stack.ts';
 import { timingOf } from './predict-window.ts';
 import type { LabSpec } from '../cluster/spec.ts';
-import type { OpenedWindow } from '../stage/stage.ts';
+import type { OpenedWindow } from '../stage/stage-windows.ts';
 
 /**
  * Returns the longest stall that passes. In virtual time, the measured `phases` give a second limit, and the

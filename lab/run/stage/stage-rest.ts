@@ -7,8 +7,61 @@ import {
 } from '../../results/state/cluster-state.ts';
 import { historyOf } from '../../results/state/history.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
+import type { Stage } from '../../scenario.ts';
+import type { Timeouts } from '../../stack.ts';
+import type { OutageInspector } from '../observe/outage-inspector.ts';
 import type { WaitContext } from './cluster-waits.ts';
 import type { StageFaults } from './stage-faults.ts';
+import type { StageLog } from './stage-log.ts';
+
+interface RestParts extends Pick<StageFaults, 'noteEndedFaults'> {
+  waiting: WaitContext;
+  log: StageLog;
+  timeouts: Timeouts;
+  inspector: OutageInspector;
+  noteCrashes: (() => Promise<void>) | undefined;
+}
+
+export interface StageRest extends Pick<Stage, 'rest'> {
+  /**
+   * Waits for a takeover that is still in progress after the scenario. Returns false if the cluster never
+   * comes to rest.
+   */
+  finishMove: () => Promise<boolean>;
+}
+
+export function stageRest({
+  waiting,
+  log,
+  timeouts,
+  inspector,
+  noteEndedFaults,
+  noteCrashes,
+}: RestParts): StageRest {
+  return {
+    rest: () =>
+      log.step(
+        'wait for the cluster to come to rest',
+        async () => {
+          await untilRest(waiting, timeouts.takeoverMs, noteEndedFaults);
+          await noteCrashes?.();
+          await inspector.beforeRepair();
+        },
+        'rest',
+      ),
+    finishMove: () =>
+      log.step('wait until the service has stopped moving', async () => {
+        if (await untilRest(waiting, timeouts.failbackMs, noteEndedFaults)) return true;
+        const seconds = Math.round(timeouts.failbackMs / 1000);
+        const text =
+          waiting.watch.loop === undefined
+            ? `the cluster was still changing ${seconds} s after the scenario, so its final state was not judged`
+            : 'the cluster was still repeating itself after the scenario, so its final state was not judged';
+        log.note(text, 'never-at-rest');
+        return false;
+      }),
+  };
+}
 
 /**
  * How long a healthy cluster must stay unchanged to count as at rest. If a timer will trigger a failback,
@@ -59,7 +112,7 @@ export function wasReleasedAfter(ms: number, events: readonly TimelineEvent[]): 
  * as a change.
  * @returns false if the cluster repeats itself, or was still changing at the timeout
  */
-export async function untilRest(
+async function untilRest(
   { watch, signal }: WaitContext,
   timeoutMs: number,
   noteEndedFaults: StageFaults['noteEndedFaults'],

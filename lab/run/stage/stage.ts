@@ -1,34 +1,23 @@
 import type { FaultResult } from '../../results/record.ts';
-import type { TimelineEvent } from '../../results/events/timeline.ts';
-import type { Stage, WindowRequest } from '../../scenario.ts';
-import type { Takeover } from '../../stack.ts';
+import type { Stage } from '../../scenario.ts';
 import { serversOf } from '../../machines/topology.ts';
-import { ClientsBlockedError, EventMissedError, NotRecoveredError, UsageError } from '../../util/errors.ts';
+import { NotRecoveredError, UsageError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import { round } from '../observe/journal.ts';
 import type { LabSpec } from '../cluster/spec.ts';
 import type { WaitContext } from './cluster-waits.ts';
-import { watchCluster } from '../observe/cluster-watch.ts';
+import { watchCluster, type ClusterWatch } from '../observe/cluster-watch.ts';
 import { inspectedClusterOf } from '../cluster/cluster-facts.ts';
 import { inspectLab, type HealthyInspection } from '../inspection/inspect-lab.ts';
 import { watchForOutages, type OutageInspector } from '../observe/outage-inspector.ts';
 import { stageCluster } from './stage-cluster.ts';
 import { stageFaults, type FaultParts, type StageFaults } from './stage-faults.ts';
-import { stageLog } from './stage-log.ts';
+import { stageLog, type StageLog } from './stage-log.ts';
 import { isActive, runningServers } from '../../results/state/cluster-state.ts';
-import { untilRest } from './stage-rest.ts';
+import { stageRest, type StageRest } from './stage-rest.ts';
 import { stageUntil } from './stage-until.ts';
+import { stageWindows, type OpenedWindow } from './stage-windows.ts';
 import { stageWriters } from './stage-writers.ts';
 import { mainWorkload } from '../../stack/lookups.ts';
-
-/** A period of the run whose stalls are measured. */
-export type OpenedWindow = WindowRequest & {
-  startMs: number;
-  /** 0 while the window is still open. */
-  endMs: number;
-  /** The expected takeover. The actual takeover is derived from the events. */
-  takeover: Takeover;
-};
 
 /** What a scenario adds to the record, besides events. */
 export interface StageResult {
@@ -38,16 +27,12 @@ export interface StageResult {
   expectedActive: string;
 }
 
-export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEndedFaults'> {
+export interface OpenStage
+  extends Pick<StageFaults, 'healAll' | 'noteEndedFaults'>, Pick<StageRest, 'finishMove'> {
   stage: Stage;
   result: StageResult;
   waiting: WaitContext;
   inspector: OutageInspector;
-  /**
-   * Waits for a takeover that is still in progress after the scenario. Returns false if the cluster never
-   * comes to rest.
-   */
-  finishMove: () => Promise<boolean>;
 }
 
 export interface StageParts extends FaultParts {
@@ -64,56 +49,13 @@ export function openStage(parts: StageParts): OpenStage {
   const { spec, lab, journal, writers, applications, progress, signal } = parts;
   const { stack, settings } = spec;
   const timeouts = stack.timeouts(settings);
-  const log = stageLog(journal, progress, signal);
   const servers = serversOf(lab.topology).map(({ name }) => name);
-  const waiting: WaitContext = {
-    watch: watchCluster(journal, servers, stack.waits(settings), stack.manager(settings).failsBack),
-    signal,
-    showProgress: progress.note.bind(progress),
-    isOnlyRunningStep: () => log.running() <= 1,
-  };
+  const log = stageLog(journal, progress, signal);
+  const waiting = waitContextOf(parts, servers, log);
   const { watch } = waiting;
-  journal.listen(({ kind, text }) => {
-    if (kind === 'repeats') progress.note(`the cluster repeats itself: ${text}`);
-  });
-  const inspector = watchForOutages({
-    watch,
-    writers,
-    signal,
-    inspect: (skipped, stopped) => {
-      progress.note('the outage lasts; inspecting the machines');
-      return inspectLab(inspectedClusterOf(spec, lab), { skipped, clocks: parts.healthy?.clocks }, stopped);
-    },
-  });
+  const inspector = outageInspectorOf(parts, watch);
   const { until, forget } = stageUntil(journal, waiting, log, timeouts.failbackMs);
-  /** Wraps an action, so that the next `stage.until` ignores the events from before that action. */
-  const afterForgettingEvents =
-    <A extends unknown[], R>(act: (...args: A) => R) =>
-    (...args: A): R => {
-      forget();
-      return act(...args);
-    };
-  /**
-   * Delays an action until the background load is in mid-write. Commands outside a window are cleanup, and
-   * are not delayed.
-   */
-  const underLoad = <A extends unknown[], R>(
-    act: (...args: A) => Promise<R>,
-    isFault: boolean,
-  ): typeof act =>
-    'load' in settings && applications
-      ? async (...args) => {
-          const isWindowOpen = result.windows.at(-1)?.endMs === 0;
-          if (isFault || isWindowOpen) await applications.untilMidWrite(signal);
-          return await act(...args);
-        }
-      : act;
   const { results, inject, heal, healAll, noteEndedFaults } = stageFaults(parts, watch, log);
-  const result: StageResult = {
-    windows: [],
-    faults: results,
-    expectedActive: stack.preferredActive(spec.edition),
-  };
   const writerMethods = stageWriters(
     writers,
     timeouts,
@@ -121,66 +63,21 @@ export function openStage(parts: StageParts): OpenStage {
     log,
     waiting,
   );
+  const peerOf = (node: string): string => peerAmong(servers, node, watch);
+  const { clientsWrite } = writerMethods;
+  const { windows, window } = stageWindows({ lab, journal, watch, log, peerOf, clientsWrite });
+  const result: StageResult = {
+    windows,
+    faults: results,
+    expectedActive: stack.preferredActive(spec.edition),
+  };
   const expectActive = (node: string): void => {
     result.expectedActive = node;
   };
   const clusterMethods = stageCluster({ spec, lab, waiting, log, expectActive });
-  const peerOf = (node: string): string => {
-    const peer = [...runningServers(watch.state, isActive), ...servers].find((each) => each !== node);
-    if (peer === undefined) throw new UsageError(`${node} has no peer`);
-    return peer;
-  };
-
-  /**
-   * Returns true if the service has left a server that stayed up, i.e. was not fenced, halted or rebooted.
-   */
-  const wasPlannedMove = ({ from, startMs }: OpenedWindow, bootsBefore: number): boolean => {
-    const hasKeptRunning = runningServers(watch.state).includes(from) && watch.bootsOf(from) === bootsBefore;
-    if (!hasKeptRunning) return false;
-    const activeServers = runningServers(watch.state, isActive);
-    const isServedByPeer = ({ kind, node, atMs }: TimelineEvent): boolean =>
-      kind === 'service-holder' && node !== from && atMs >= startMs;
-    return (activeServers.length > 0 && !activeServers.includes(from)) || journal.events.some(isServedByPeer);
-  };
-
-  const window: Stage['window'] = async (request, during) => {
-    const { from, cause, title } = request;
-    const opened: OpenedWindow = {
-      ...request,
-      startMs: round(journal.nowMs()),
-      endMs: 0,
-      // Even a window in which the service should stay has a takeover, in case it moves: a planned one.
-      takeover: {
-        cause: cause === 'none' ? 'planned' : cause,
-        from,
-        to: peerOf(from),
-        emulated: lab.accelerator === 'tcg',
-      },
-    };
-    result.windows.push(opened);
-    const bootsBefore = watch.bootsOf(from);
-    log.note(title, 'window-opened');
-    try {
-      await during();
-    } catch (error) {
-      // The service may still come back, so wait for the clients before rethrowing, to measure the whole
-      // stall.
-      if (error instanceof NotRecoveredError && !(error instanceof ClientsBlockedError)) {
-        const details = error instanceof EventMissedError ? ({ shows: 'event-missed' } as const) : {};
-        log.note(`the cluster has not recovered: ${error.message}`, 'step', undefined, undefined, details);
-        await writerMethods.clientsWrite().catch((blocked: unknown) => {
-          if (!(blocked instanceof ClientsBlockedError)) throw blocked;
-        });
-      }
-      throw error;
-    } finally {
-      // If the service was allowed to move, and did, the window is judged like a planned takeover.
-      if (request.cause === 'none' && request.mayMove && wasPlannedMove(opened, bootsBefore))
-        Object.assign(opened, { cause: 'planned' });
-      opened.endMs = round(journal.nowMs());
-      log.note(`end of: ${title}`, 'window-closed');
-    }
-  };
+  const { noteCrashes } = parts;
+  const { rest, finishMove } = stageRest({ waiting, log, timeouts, inspector, noteEndedFaults, noteCrashes });
+  const isWindowOpen = (): boolean => windows.at(-1)?.endMs === 0;
 
   const stage: Stage = {
     ...writerMethods,
@@ -192,43 +89,85 @@ export function openStage(parts: StageParts): OpenStage {
     detectionMs: stack.manager(settings).detectionMs,
     servers,
     peerOf,
-    inject: underLoad(afterForgettingEvents(inject), true),
-    heal: afterForgettingEvents(heal),
-    runCommand: underLoad(afterForgettingEvents(clusterMethods.runCommand), false),
+    inject: underLoad(parts, afterForgetting(forget, inject)),
+    heal: afterForgetting(forget, heal),
+    // Commands outside a window are cleanup, and need not wait for the load.
+    runCommand: underLoad(parts, afterForgetting(forget, clusterMethods.runCommand), isWindowOpen),
     writerReturns: async (client) => {
       await writerMethods.writerReturns(client);
       for (const each of applications?.writers ?? []) if (each.client === client) await each.restart();
     },
     clientsWrite: (options) =>
-      writerMethods.clientsWrite(options).catch(async (error: unknown) => {
+      clientsWrite(options).catch(async (error: unknown) => {
         // The scenario may catch this error, and then repair the cluster.
         if (error instanceof NotRecoveredError) await inspector.beforeRepair();
         throw error;
       }),
     until,
     state: () => structuredClone(watch.state),
-    rest: () =>
-      log.step(
-        'wait for the cluster to come to rest',
-        async () => {
-          await untilRest(waiting, timeouts.takeoverMs, noteEndedFaults);
-          await parts.noteCrashes?.();
-          await inspector.beforeRepair();
-        },
-        'rest',
-      ),
+    rest,
     window,
   };
-  const finishMove = (): Promise<boolean> =>
-    log.step('wait until the service has stopped moving', async () => {
-      if (await untilRest(waiting, timeouts.failbackMs, noteEndedFaults)) return true;
-      const seconds = Math.round(timeouts.failbackMs / 1000);
-      const text =
-        watch.loop === undefined
-          ? `the cluster was still changing ${seconds} s after the scenario, so its final state was not judged`
-          : 'the cluster was still repeating itself after the scenario, so its final state was not judged';
-      log.note(text, 'never-at-rest');
-      return false;
-    });
   return { stage, result, waiting, inspector, healAll, noteEndedFaults, finishMove };
+}
+
+/** Starts to follow the state of the cluster, on which the waits of a scenario depend. */
+function waitContextOf(
+  { spec: { stack, settings }, journal, progress, signal }: StageParts,
+  servers: string[],
+  log: StageLog,
+): WaitContext {
+  const watch = watchCluster(journal, servers, stack.waits(settings), stack.manager(settings).failsBack);
+  journal.listen(({ kind, text }) => {
+    if (kind === 'repeats') progress.note(`the cluster repeats itself: ${text}`);
+  });
+  return {
+    watch,
+    signal,
+    showProgress: progress.note.bind(progress),
+    isOnlyRunningStep: () => log.running() <= 1,
+  };
+}
+
+function outageInspectorOf(
+  { spec, lab, writers, healthy, progress, signal }: StageParts,
+  watch: ClusterWatch,
+): OutageInspector {
+  return watchForOutages({
+    watch,
+    writers,
+    signal,
+    inspect: (skipped, stopped) => {
+      progress.note('the outage lasts; inspecting the machines');
+      return inspectLab(inspectedClusterOf(spec, lab), { skipped, clocks: healthy?.clocks }, stopped);
+    },
+  });
+}
+
+/** Returns another server than `node`, if possible an active one. */
+function peerAmong(servers: readonly string[], node: string, watch: ClusterWatch): string {
+  const peer = [...runningServers(watch.state, isActive), ...servers].find((each) => each !== node);
+  if (peer === undefined) throw new UsageError(`${node} has no peer`);
+  return peer;
+}
+
+/** Wraps an action, so that the next `stage.until` ignores the events from before that action. */
+function afterForgetting<A extends unknown[], R>(forget: () => void, act: (...args: A) => R): typeof act {
+  return (...args) => {
+    forget();
+    return act(...args);
+  };
+}
+
+/** Wraps an action, so that it waits until the background load, if there is one, is in mid-write. */
+function underLoad<A extends unknown[], R>(
+  { spec, applications, signal }: StageParts,
+  act: (...args: A) => Promise<R>,
+  shouldWait = (): boolean => true,
+): typeof act {
+  if (!('load' in spec.settings) || applications === undefined) return act;
+  return async (...args) => {
+    if (shouldWait()) await applications.untilMidWrite(signal);
+    return await act(...args);
+  };
 }

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import type { Timing } from '../../../../lab/stack/prediction.ts';
 import type { Prediction, RunRecord } from '../../../../lab/results/record.ts';
 import { predictWindow } from '../../../../lab/run/record/predict-window.ts';
-import type { OpenedWindow } from '../../../../lab/run/stage/stage.ts';
+import type { OpenedWindow } from '../../../../lab/run/stage/stage-windows.ts';
 import { predictionSentences, standingOf } from '../../../../reports/run/explain/prediction.ts';
 import { fakeStack } from '../../../fakes/stack.ts';
 import { recordWithOpenStall } from '../../../fixtures/bad-records.ts';
