@@ -5,11 +5,12 @@ import type { Platform } from './machines/platforms/platform.ts';
 import type { Timing } from './stack/prediction.ts';
 import type { Workload, WriterData } from './probe.ts';
 import type { Capability, Lab } from './provider.ts';
-import type { Phase, Advice, FinalState, Window } from './results/record.ts';
+import type { Phase, FinalState, Window } from './results/record.ts';
 import type { TimelineEvent } from './results/events/timeline.ts';
 import type { ClusterFacts } from './results/cluster/cluster-facts.ts';
 import type { Topology } from './machines/topology.ts';
 import type { Script, TwinFacts } from './results/cluster/twin-facts.ts';
+import type { StoredAdvice } from './results/advice.ts';
 
 export type Settings = Readonly<Record<string, SettingValue>>;
 
@@ -62,7 +63,7 @@ export interface PhaseMarker {
   setting?: string | undefined;
   timer?: Phase['timer'];
   /** Documented ways to shorten the phase. */
-  shorten?: Advice[];
+  shorten?: StoredAdvice[];
 }
 
 /** How long `lab` waits for the cluster. These limits do not decide whether a stall passes. */

@@ -1,4 +1,3 @@
-import type { Advice } from '../lab/results/record.ts';
 import type { Settings, Stack, Budget, Takeover } from '../lab/stack.ts';
 import { phase } from '../lab/stack/phase-marker.ts';
 import { flagSetting, numberSetting } from '../lab/stack/settings.ts';
@@ -23,6 +22,7 @@ import { fsckCommand, diskProblem, printFromDisk } from './parts/vm/vm-disk.ts';
 import { fsckReportPage, guestWebRoot } from './parts/vm/vm-guest.ts';
 import { consoleLog, parseConsoleLine } from './parts/vm/vm-host.ts';
 import { httpRequest, webClients } from './parts/web/web-clients.ts';
+import type { StoredAdvice } from '../lab/results/advice.ts';
 
 const { vm, service: address, port } = layout;
 const diskImage = relativeToMount(guest.image, layout);
@@ -33,7 +33,7 @@ const diskImage = relativeToMount(guest.image, layout);
  */
 const bootSeconds = { emulated: 45, accelerated: 10 };
 
-const skipFsckAdvice: Advice = {
+const skipFsckAdvice: StoredAdvice = {
   change: 'run e2fsck without -f, so that it skips a clean file system; lab has no setting for this',
   risk: 'damage that the journal does not record stays undetected',
   source: 'e2fsck(8), -f',

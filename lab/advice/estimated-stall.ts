@@ -1,7 +1,7 @@
 import { isClientTimer, retriesBy } from '../results/clients/client-timers.ts';
 import type { Phase, RunRecord, Window } from '../results/record.ts';
-import type { Detection } from '../results/advice/tuning.ts';
 import { sum } from '../results/figures.ts';
+import type { ShorterDetection } from '../software/shorter-detection.ts';
 
 /** Returns the retry times of the client that stalled longest, in seconds since its stall began. */
 export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']): number[] {
@@ -29,7 +29,7 @@ const retryAfterRefusalSeconds = 3;
 export function savedByDetection(
   window: Window,
   detect: Phase,
-  { leastSeconds, mostSeconds, currentMostSeconds }: Detection,
+  { leastSeconds, mostSeconds, currentMostSeconds }: ShorterDetection,
   events: RunRecord['events'],
 ): number {
   const stallSeconds = window.stallSeconds ?? 0;

@@ -1,10 +1,13 @@
-import type { Tuning } from '../results/advice/tuning.ts';
+import type { Advice } from '../results/advice.ts';
 
 /**
  * The measured effect of a piece of advice: five runs in virtual time without the change, and the same five
  * with it.
  */
-export interface Trial extends Pick<Tuning, 'setting' | 'set'> {
+export interface Trial {
+  /** The name of the setting that the advice is about, and the arguments of `--set` that were tried. */
+  setting: string;
+  set: readonly string[];
   stack: string;
   /** A built-in scenario, or a file in bench/advice. */
   scenario: string;
@@ -66,7 +69,7 @@ export const trials: readonly Trial[] = [
 ];
 
 /** Returns the trial of this change, or else one of the same setting with other values. */
-export function trialOf({ setting, set }: Pick<Trial, 'setting' | 'set'>): Trial | undefined {
-  const own = trials.filter((trial) => trial.setting === setting);
+export function trialOf({ setting, set = [] }: Advice): Trial | undefined {
+  const own = trials.filter((trial) => trial.setting === setting?.name);
   return own.find((trial) => trial.set.join() === set.join()) ?? own[0];
 }

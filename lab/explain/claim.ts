@@ -2,6 +2,7 @@ import type { Step } from '../results/cluster/cluster-facts.ts';
 import type { Quote } from '../software/log-lines.ts';
 import type { PhaseName } from '../results/phases.ts';
 import type { TimelineEvent } from '../results/events/timeline.ts';
+import type { Advice } from '../results/advice.ts';
 
 /** The kinds of evidence, from the strongest to the weakest. */
 export const strengths = [
@@ -21,16 +22,6 @@ export const strengths = [
   'symptom',
 ] as const;
 export type Strength = (typeof strengths)[number];
-
-/** Advice that is given if its claim is a main cause of an outage. */
-export interface Remedy {
-  /** Whole sentences. */
-  text: string;
-  /** The command that the last sentence announces. It is to be run on a server. */
-  command?: string;
-  /** The arguments of `--set` that would test it. */
-  set?: string[] | undefined;
-}
 
 /**
  * A rule's statement that it knows what a client was waiting for in a period. The period may reach beyond the
@@ -60,7 +51,8 @@ export interface Claim {
   quotes?: readonly Quote[];
   /** The setting that decided the action or the length of the wait, with its place in the user's files. */
   setting?: string | undefined;
-  remedy?: Remedy | undefined;
+  /** Given if the claim is a main cause of an outage. Its `change` is in whole sentences. */
+  remedy?: Advice | undefined;
   /** True if this also happens in a takeover that goes well. */
   isRoutine?: boolean;
   /** Set by `stoppedBy`. */

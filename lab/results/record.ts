@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { Application } from './clients/applications.ts';
-import { Advice, ClusterFacts, phaseTimerFields } from './cluster/cluster-facts.ts';
+import { ClusterFacts, phaseTimerFields } from './cluster/cluster-facts.ts';
 import { Inspections } from './cluster/inspection.ts';
 import { Samples } from './clients/stall.ts';
 import { TimelineEvent } from './events/timeline.ts';
@@ -9,7 +9,7 @@ import { highest } from './figures.ts';
 import { Measurement, noLimitTerm } from './measurement.ts';
 import { FaultEffects } from './events/fault-effects.ts';
 
-export { Advice, Samples };
+export { Samples };
 
 /** Version of the record's schema. lab migrates older records and rejects newer ones. */
 export const recordSchema = 16;

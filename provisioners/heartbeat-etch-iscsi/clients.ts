@@ -1,5 +1,4 @@
 import type { WriterData } from '../../lab/probe.ts';
-import type { Advice } from '../../lab/results/record.ts';
 import type { Health, Settings } from '../../lab/stack.ts';
 import { flagSetting } from '../../lab/stack/settings.ts';
 import { hexToken } from '../../lab/util/ids/lab-token.ts';
@@ -10,10 +9,11 @@ import { clientsReadEachOther, filesIn, onEachClient } from '../parts/cluster/cl
 import { clients } from '../parts/cluster/machines.ts';
 import { awaitDisk, initiatorBehaviour, loginCommand, type Portal } from '../parts/iscsi/iscsi-initiator.ts';
 import { diskOf, layout, lunFiles, lunOf, portal } from './layout.ts';
+import type { StoredAdvice } from '../../lab/results/advice.ts';
 
 const mountPoint = layout.clientMountPoint;
 
-const enableHa: Advice = {
+const enableHa: StoredAdvice = {
   change: 'iscsi.ha=on: the target moves with the service, so clients need not wait for the failed server',
   risk: 'the LUNs then share the bandwidth and the space of the replicated device',
   source: 'iscsi.ha in docs/reference.md',

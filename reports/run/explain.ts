@@ -1,24 +1,13 @@
-import { isClientTimer } from '../../lab/results/clients/client-timers.ts';
-import { timeoOf } from '../../lab/results/advice/tuning.ts';
 import { longestLockWait } from '../../lab/results/clients/lock-wait.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
-import {
-  confirmedFindings,
-  splitBrainAdvice,
-  type ConfirmedFinding,
-} from '../../lab/advice/confirmed-findings.ts';
+import { confirmedFindings, type ConfirmedFinding } from '../../lab/advice/confirmed-findings.ts';
 import { includesRepairSentence } from './repair-sentences.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
 import { outagesOf } from '../../lab/explain/outages.ts';
 import { inspectionViewsOf, type InspectionView } from './differences.ts';
 import { headingOf } from './heading.ts';
-import { remediesOf, type ShownRemedy } from '../../lab/advice/remedies.ts';
-import {
-  changesOf,
-  phasesWithoutAdvice,
-  type Change,
-  type PhasesWithoutAdvice,
-} from '../../lab/advice/savings.ts';
+import { remediesOf } from '../../lab/advice/remedies.ts';
+import { phasesWithoutAdvice, type PhasesWithoutAdvice, savingsOf } from '../../lab/advice/savings.ts';
 import { budgetSentences } from './explain/budget.ts';
 import { networkSentences, clientSentences, errorSentences, hostSentences } from './explain/meanwhile.ts';
 import { lockPartsOf, partsOf, type ExplainedPart } from './explain/parts.ts';
@@ -30,6 +19,10 @@ import { counted } from '../../lab/util/text/counted.ts';
 import { measurementCaveats } from './measurement.ts';
 import { testedOnSentence } from './advice-lines.ts';
 import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
+import { splitBrainAdvice } from '../../lab/advice/split-brain.ts';
+import type { Saving } from '../../lab/advice/saving.ts';
+import type { Advice } from '../../lab/results/advice.ts';
+import { ineffectiveSettings, type IneffectiveSetting } from '../../lab/advice/ineffective-settings.ts';
 
 /**
  * A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it
@@ -52,22 +45,21 @@ export interface Explanation extends Pick<RunRecord, 'startedAt' | 'stack' | 'sc
   /** What differed from the healthy cluster when an outage had come to rest. */
   inspections: InspectionView[];
   /** What to do about the main causes. */
-  remedies: ShownRemedy[];
+  remedies: Advice[];
   /** The audit findings that the run has confirmed. */
   findings: ConfirmedFinding[];
   windows: ExplainedWindow[];
   /** The longest time in which no client could lock a file; null if every request was answered promptly. */
   locking: { seconds: number; open: boolean; parts: ExplainedPart[] } | null;
   /** What could be changed to shorten the stalls, most effective first. */
-  changes: Change[];
+  savings: Saving[];
   ungoverned: PhasesWithoutAdvice; // The phases for which there is no advice.
   /**
-   * How to prevent two active servers, or a takeover with old data; empty if neither happened, or if no
+   * How to prevent two active servers, or a takeover with old data; undefined if neither happened, or if no
    * further advice applies.
    */
-  prevention: string;
-  /** Settings that people often blame, but that had no effect on this run. */
-  ineffective: { setting: string; value: string; why: string }[];
+  prevention: Advice | undefined;
+  ineffective: IneffectiveSetting[];
 }
 
 export interface ExplainedWindow extends Pick<Window, 'name' | 'title' | 'stallSeconds'> {
@@ -120,28 +112,11 @@ export function explain(record: RunRecord): Explanation {
     findings: confirmedFindings(record),
     windows: record.windows.map((window) => explainWindow(window, record)),
     locking: wait === undefined ? null : { seconds: wait.seconds, open: wait.open, parts: lockPartsOf(wait) },
-    changes: changesOf(record),
+    savings: savingsOf(record),
     ungoverned: phasesWithoutAdvice(record),
     prevention: splitBrainAdvice(record),
-    ineffective: ineffectiveIn(record),
+    ineffective: ineffectiveSettings(record),
   };
-}
-
-/**
- * Returns `timeo` if every stall ended before it expired. A client waits for `timeo` only if the failed
- * server had received its request.
- */
-function ineffectiveIn(record: RunRecord): Explanation['ineffective'] {
-  if (changesOf(record).some(({ setting }) => setting === 'timeo')) return [];
-  const timeo = timeoOf(record.settings);
-  if (timeo === undefined || outagesOf(record).some(({ seconds }) => seconds >= timeo / 10)) return [];
-  const hasRetried = record.windows.some(
-    ({ phases }) =>
-      phases.some(({ name, seconds }) => name === 'detect' && (seconds ?? 0) > 0) &&
-      isClientTimer(phases.find(({ name }) => name === 'reconnect')),
-  );
-  const why = 'no effect here: the client retried in time';
-  return hasRetried ? [{ setting: 'timeo', value: String(timeo), why }] : [];
 }
 
 function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
@@ -205,12 +180,11 @@ export function cautionsOf(record: RunRecord): string[] {
 }
 
 function adviceSentences(window: Window, record: RunRecord): string[] {
-  return changesOf({ ...record, windows: [window], locks: null }).map(
-    ({ phase, change, savesSeconds, risk, source, trial }) => {
-      const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
-      return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${testedOnSentence({ trial, change })}`;
-    },
-  );
+  return savingsOf({ ...record, windows: [window], locks: null }).map(({ phase, advice, savesSeconds }) => {
+    const { change, risk = '', source = '' } = advice;
+    const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
+    return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${testedOnSentence(advice)}`;
+  });
 }
 
 /**

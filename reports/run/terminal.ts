@@ -1,6 +1,6 @@
 import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { phaseColour } from '../../lab/results/phases.ts';
-import { hasLoss, onlyConnects, worstOf, writesData, type RunRecord } from '../../lab/results/record.ts';
+import { onlyConnects, worstOf, writesData, type RunRecord } from '../../lab/results/record.ts';
 import type { Script } from '../../lab/results/cluster/twin-facts.ts';
 import { count } from '../../lab/util/text/counted.ts';
 import { printable } from '../../lab/util/text/printable.ts';
@@ -18,7 +18,6 @@ import {
   type Screen,
   type Style,
 } from '../shared/terminal-text.ts';
-import { changesOf, type Change } from '../../lab/advice/savings.ts';
 import { commandToTry } from '../../lab/advice/command-to-try.ts';
 import { differenceLines, inspectionViewsOf } from './differences.ts';
 import { headingOf, isFromSteps } from './heading.ts';
@@ -26,7 +25,7 @@ import { loadLines } from './load.ts';
 import { remediesOf } from '../../lab/advice/remedies.ts';
 import { excerptLines } from './excerpts.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
-import { confirmedFindings, splitBrainAdvice } from '../../lab/advice/confirmed-findings.ts';
+import { confirmedFindings } from '../../lab/advice/confirmed-findings.ts';
 import { stallIn } from './stall-sentences.ts';
 import { essentialHeight, storiesOf, renderStory, type Story } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
@@ -38,8 +37,11 @@ import {
   verdictSentences,
 } from './verdict.ts';
 import { measurementCaveats, seesOnlyClients } from './measurement.ts';
-import { remedyLines, findingLines } from './advice-lines.ts';
+import { remedyLines, findingLines, setOptions } from './advice-lines.ts';
 import { failedStallCheck, mainOutage } from '../../lab/explain/main-outage.ts';
+import { bestSaving } from '../../lab/advice/best-saving.ts';
+import type { Saving } from '../../lab/advice/saving.ts';
+import { splitBrainAdvice } from '../../lab/advice/split-brain.ts';
 
 /**
  * The target height of the report. With the four lines after it, that fills a screen of 30 lines. A long
@@ -205,45 +207,20 @@ const maxBarWidth = 20;
 
 /** The setting that shortens the longest stall most, and how long file locks were unavailable. */
 function adviceLines(record: RunRecord, width: number, hasStory: boolean): string[] {
-  const change = bestChange(record, hasStory);
+  const saving = bestSaving(record, hasStory);
   return [
-    ...wrap(splitBrainAdvice(record), width),
-    ...(change === undefined ? [] : changeLines(change, record, width)),
+    ...wrap(splitBrainAdvice(record)?.change ?? '', width),
+    ...(saving === undefined ? [] : savingLines(saving, record, width)),
     ...(hasStory ? [] : wrap(lockWaitSentence(record), width)),
   ].filter((line) => line !== '');
 }
 
-function bestChange(record: RunRecord, hasStory: boolean): Change | undefined {
-  // Give no advice on the stall if data was lost, because it would distract from the loss.
-  if (hasLoss(record.clients)) return undefined;
-  const { name, stallSeconds = null, phases = [] } = worstOf(record.windows) ?? {};
-  const changes = changesOf(record);
-  // Some advice cannot be tried with --set. It comes first only if its phase took most of the stall.
-  const mainPhase = phaseParts({ phases, stallSeconds }).find(({ share }) => share > 0.6);
-  const forMainPhase = changes.find(({ option, phase }) => option === null && phase === mainPhase?.label);
-  if (forMainPhase !== undefined) return forMainPhase;
-  const minSavingSeconds = (stallSeconds ?? 0) * smallestShareToSave(record, hasStory);
-  return changes.find(
-    ({ window, savesSeconds, option }) =>
-      option !== null && window === name && (savesSeconds ?? 0) >= minSavingSeconds,
-  );
-}
-
-/** A small saving would distract from a story, or from a stall that exceeded its limit. */
-function smallestShareToSave(record: RunRecord, hasStory: boolean): number {
-  if (hasStory) return 0.25;
-  return failedStallCheck(record) ? 0.1 : 0;
-}
-
-function changeLines(
-  { option, change, savesSeconds, lines = [] }: Change,
-  record: RunRecord,
-  width: number,
-): string[] {
-  const advice = option ? `${option} saves about ${aboutSeconds(savesSeconds ?? 0)}` : change;
-  const tryIt = option && isFromSteps(record) ? commandToTry(record, change.split(' ')) : undefined;
+function savingLines({ advice, savesSeconds }: Saving, record: RunRecord, width: number): string[] {
+  const { change, set, lines = [] } = advice;
+  const text = set ? `${setOptions(set)} saves about ${aboutSeconds(savesSeconds ?? 0)}` : change;
+  const tryIt = set && isFromSteps(record) ? commandToTry(record, set) : undefined;
   return [
-    ...hanging('To shorten it: ', advice, width),
+    ...hanging('To shorten it: ', text, width),
     ...lines.flatMap((line) => hanging('  ', line, width)),
     ...(tryIt === undefined ? [] : [`Try it: ${printable(tryIt)}`]),
   ];

@@ -3,7 +3,6 @@ import { phaseLabel } from '../../lab/results/phases.ts';
 import { count, counted } from '../../lab/util/text/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
 import { summariseRepeats, type RepeatSummary } from '../repeats/repeats.ts';
-import { changesOf } from '../../lab/advice/savings.ts';
 import { changeTable } from '../run/html/changes.ts';
 import { shownVerdict } from '../run/verdict.ts';
 import { sum, shortSeconds } from '../../lab/results/figures.ts';
@@ -12,7 +11,8 @@ import { h, type Content, type Html } from '../shared/html.ts';
 import { reasonsOf, runsSentence, stallsOf, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { relativeUrl, renderPage, table, nonBreaking, verdictBadge } from '../shared/page.ts';
-import { testedOnSentence } from '../run/advice-lines.ts';
+import { testedOnSentence, setOptions } from '../run/advice-lines.ts';
+import { savingsOf } from '../../lab/advice/savings.ts';
 
 const runsStyle = `
 @media (min-width:46rem){.stalls td:last-child{width:55%}}
@@ -56,10 +56,10 @@ function runSection(runs: readonly ListedRun[]): Html {
 
 /** Renders the --set options that would shorten the stalls, each with the mean time that it would save. */
 function changeSection(runs: readonly ListedRun[]): Html {
-  const changes = runs.flatMap(({ record }) =>
-    changesOf(record).filter(({ option, savesSeconds }) => option !== null && (savesSeconds ?? 0) > 0),
-  );
-  const rows = [...groupBy(changes, ({ option }) => option ?? '')]
+  const savings = runs
+    .flatMap(({ record }) => savingsOf(record))
+    .filter(({ savesSeconds }) => (savesSeconds ?? 0) > 0);
+  const rows = [...groupBy(savings, ({ advice }) => setOptions(advice.set ?? []))]
     .map(([option, suggestions]) => ({
       option,
       suggestions,
@@ -70,10 +70,10 @@ function changeSection(runs: readonly ListedRun[]): Html {
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>${changeTable(
     rows.map(({ option, suggestions, mean }) => ({
       saves: h`<b>${nonBreaking(aboutSeconds(mean))}</b><span>in ${counted(suggestions.length, 'run')}</span>`,
-      reason: capitalised(suggestions[0].reason),
-      risk: capitalised(suggestions[0].risk),
+      reason: capitalised(suggestions[0].advice.reason ?? ''),
+      risk: capitalised(suggestions[0].advice.risk ?? ''),
       change: h`<code>${option}</code>`,
-      tested: testedOnSentence(suggestions[0]),
+      tested: testedOnSentence(suggestions[0].advice),
     })),
   )}</section>`;
 }

@@ -10,6 +10,7 @@ import { print, printColoured, printJson, layoutOf } from '../output.ts';
 import { readRunOrLatest, judgedAgain } from '../results/records.ts';
 import { ruleText } from '../../../reports/audit/text.ts';
 import { catalogue, isFindingId } from '../../own-cluster/audit/catalogue.ts';
+import { explanationAsJson } from '../../../reports/run/explain/json.ts';
 
 export const examples: Examples = [
   ['lab explain', 'the latest run'],
@@ -50,7 +51,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const printFacts = (): void => {
         printColoured(context, renderPlainFacts(record, layout));
       };
-      if (options.json === true) printJson(context, explain(judgedAgain(record)));
+      if (options.json === true) printJson(context, explanationAsJson(explain(judgedAgain(record))));
       else if (record.windows.length === 0) printFacts();
       else printColoured(context, renderExplanation(explainOr(record, printFacts), layout));
     });

@@ -1,4 +1,4 @@
-import type { Remedy } from '../claim.ts';
+import type { Advice } from '../../results/advice.ts';
 
 /** Why a run did harm other than a stall. `because` is only for readers: code looks at `id`. */
 export interface HarmCause<Id extends string> {
@@ -8,7 +8,7 @@ export interface HarmCause<Id extends string> {
   /** The software's own words. */
   reason?: string | undefined;
   server?: string | undefined;
-  remedy?: Remedy | undefined;
+  remedy?: Advice | undefined;
 }
 
 /** Returns the answer of the first rule that has one. Rules are listed with the strongest evidence first. */

@@ -9,6 +9,7 @@ import { addressesOf, differencesAt, inspectionsDuring } from '../evidence/inspe
 import { runOf, type Run } from '../evidence/run.ts';
 import { firstCause, type HarmCause } from './harm.ts';
 import { withoutRejectedMessage } from '../../software/heartbeat/log.ts';
+import { startupDelay } from '../../software/keepalived/advice.ts';
 
 export type TwoActiveCause = HarmCause<
   'firewall' | 'messages-rejected' | 'manager-killed' | 'booted-without-contact' | 'lost-contact'
@@ -159,9 +160,7 @@ function lostContact(takeover: Takeover): TwoActiveCause | undefined {
       server: second,
       because: `${second} did not hear ${first} during ${during}`,
     };
-  const text =
-    'With vrrp_startup_delay, keepalived waits after a boot. That helps if the network is ready by then.';
-  const remedy = run.cluster.manager === 'keepalived' ? { text } : undefined;
+  const remedy = run.cluster.manager === 'keepalived' ? startupDelay : undefined;
   return {
     id: 'booted-without-contact',
     server: second,

@@ -18,10 +18,7 @@ import { quotesOf } from '../evidence/quotes.ts';
 import { settingNames, settingOf, settingsOf } from '../evidence/settings.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { idleSpans, lengthOf, spansWhere, type Span } from '../evidence/states.ts';
-
-const demotionByScript = {
-  text: 'keepalived leaves the demotion to notify_backup, to notify_fault in the FAULT state, and to notify_stop when it is stopped. Check the script for this case.',
-};
+import { demotionByScript } from '../../software/keepalived/advice.ts';
 
 /** The clients are sent to a server that has the address, while another one has the data. */
 export function addressWithoutData(stall: Stall): Claim[] {

@@ -16,6 +16,8 @@ import { around, quotesOf } from '../evidence/quotes.ts';
 import { settingOf, settingsOf } from '../evidence/settings.ts';
 import type { Stall } from '../evidence/stall.ts';
 import { lengthOf, nextDownMs, serverAt, spansWhere, stateAt, type StateSpan } from '../evidence/states.ts';
+import { unfenceHandler } from '../../software/drbd/advice.ts';
+import { monitorThatWrites } from '../../software/pacemaker/advice.ts';
 
 const volumesOf = ({ replicas }: ServerState) =>
   Object.values(replicas).flatMap(({ volumes }) => Object.values(volumes));
@@ -134,11 +136,7 @@ export function fenceConstraint(stall: Stall): Claim[] {
       const resyncMs = isLeftBehind ? Infinity : nextMs(stall, atMs, { kind: 'resync-started' });
       const toMs = Math.min(removedMs, resyncMs, nextMs(stall, fromMs, promotion));
       if (!(toMs - fromMs > longWaitMs)) return [];
-      const remedy = isLeftBehind
-        ? {
-            text: 'The constraint has stayed after the resync. The handler unfence-peer must run crm-unfence-peer.sh.',
-          }
-        : undefined;
+      const remedy = isLeftBehind ? unfenceHandler : undefined;
       const because = `the fence-peer handler of DRBD allows a promotion only on ${server}`;
       return {
         fromMs,
@@ -167,9 +165,7 @@ export function stoppedFileSystem(stall: Stall): Claim[] {
     if (!holdsData || !hasDisk) return [];
     const isUnnoticed =
       stall.cluster.manager === 'pacemaker' && nextMs(stall, fromMs, { shows: 'monitor-failed' }) > toMs;
-    const remedy = isUnnoticed
-      ? { text: 'The monitor of Filesystem only tests a write with OCF_CHECK_LEVEL=20.' }
-      : undefined;
+    const remedy = isUnnoticed ? monitorThatWrites : undefined;
     const because = `the file system on ${resource} of ${server} refuses writes after an error`;
     const quotes = quotesOf(stall, around(fromMs, 1000, 1000), { server, about: ['file-systems'] });
     return { fromMs, toMs, strength: 'stated', because, server, resource, event, quotes, remedy };

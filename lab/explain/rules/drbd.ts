@@ -19,6 +19,7 @@ import {
   type DrbdTimer,
 } from '../../software/drbd/timers.ts';
 import { volumeIn, withoutDevice } from '../../software/drbd/log.ts';
+import { smallerKoCount, workingFenceHandler } from '../../software/drbd/advice.ts';
 
 const cite = (run: Run, name: DrbdTimer): string =>
   settingOf(run, [`drbd.${name}`], String(drbdDefaults[name])) ?? `${name} of DRBD`;
@@ -74,10 +75,7 @@ export function waitsForReplica(stall: Stall): Claim[] {
     const because = `DRBD on ${server} waits for its peer, which does not complete a write`;
     const set =
       drbdTimerOf(stall.settings, 'ko-count') > 2 ? assignment(stall, 'drbd.ko-count', '2') : undefined;
-    const remedy = set && {
-      text: 'With a smaller ko-count, DRBD drops such a peer sooner, and runs without a replica.',
-      set,
-    };
+    const remedy = set && { ...smallerKoCount, set };
     const setting = `${cite(stall, 'ko-count')} × ${cite(stall, 'timeout')}`;
     return [
       { ...claim, fromMs: Math.max(connectedMs, toMs - limitMs), phase: 'replica', because, setting, remedy },
@@ -195,12 +193,10 @@ export function refusedPromotion(stall: Stall): Claim[] {
       quotes: [quote],
     } as const;
     if (shows !== 'fence-handler-broken') return claim;
-    const text =
-      'With a fencing policy, DRBD needs a fence-peer handler that confirms that the peer is outdated or off. Without a policy, it may take over with old data.';
     return {
       ...claim,
       setting: settingOf(stall, ['drbd.fencing']),
-      remedy: { text, set: assignment(stall, 'drbd.fencing', 'dont-care') },
+      remedy: { ...workingFenceHandler, set: assignment(stall, 'drbd.fencing', 'dont-care') },
     };
   });
 }

@@ -1,7 +1,7 @@
 import { inSeconds } from '../../results/figures.ts';
 import { reasonOf } from '../../software/log-lines.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
-import type { Claim, Remedy } from '../claim.ts';
+import type { Claim } from '../claim.ts';
 import { after, before, between, lastMs, longWaitMs, nextMs, promotion } from '../evidence/events.ts';
 import { quotesOf } from '../evidence/quotes.ts';
 import { joinNotes, settingNames, settingOf, settingsOf } from '../evidence/settings.ts';
@@ -9,6 +9,8 @@ import { during, type Stall } from '../evidence/stall.ts';
 import { servingAt } from '../evidence/states.ts';
 import { fenceTimeoutSeconds } from '../../software/pacemaker/timers.ts';
 import { namesFenceDevice } from '../../software/pacemaker/log.ts';
+import type { Advice } from '../../results/advice.ts';
+import { missingFenceDevice, secondFencingLevel } from '../../software/pacemaker/advice.ts';
 
 /** Returns when Pacemaker decided on the fencing that ends with this event. */
 function decidedMs({ subject, atMs }: TimelineEvent, stall: Stall): number {
@@ -84,15 +86,9 @@ function delaysOf(server: string, atMs: number, stall: Stall): string | undefine
  * A second level only helps if a device was tried. If none was, the configuration lacks a device for that
  * server.
  */
-function secondLevel(server: string, { fromMs, toMs }: Pick<Claim, 'fromMs' | 'toMs'>, stall: Stall): Remedy {
+function secondLevel(server: string, { fromMs, toMs }: Pick<Claim, 'fromMs' | 'toMs'>, stall: Stall): Advice {
   const wasTried = between(stall, fromMs, toMs, { shows: 'fence-refused' }).some(namesFenceDevice);
-  return wasTried
-    ? {
-        text: `With a second fencing level, such as a switched power outlet or SBD, ${server} can be fenced when its first device fails.`,
-      }
-    : {
-        text: `No fence device was tried. Check that one lists ${server}, and that the other server may use it.`,
-      };
+  return wasTried ? secondFencingLevel(server) : missingFenceDevice(server);
 }
 
 /** A fence device, or a delay before it, usually needs no more than this. */

@@ -6,6 +6,8 @@ import { after, before, between, longWaitMs, managerActivity, matches, nextMs } 
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { serverAt } from '../evidence/states.ts';
 import { hitsFencing, type FaultEffects } from '../../results/events/fault-effects.ts';
+import { diskTimeout } from '../../software/drbd/advice.ts';
+import { safeguardsOf } from '../../software/safeguards.ts';
 
 /** A client that is only slowed down writes again within this time after the end of a fault. */
 const promptMs = 1500;
@@ -84,21 +86,12 @@ function endsWithStall(fault: TimelineEvent, liftedMs: number, stall: Stall): bo
   return liftedMs <= stall.endMs + 100 && stall.endMs - liftedMs <= longestReturnMs;
 }
 
-/** What lets a cluster notice that its clients are unreachable. */
-const linkWatchers = {
-  heartbeat: 'With ping and ipfail in ha.cf, heartbeat notices when a server loses its clients.',
-  pacemaker: 'With a ping resource and a location rule, Pacemaker notices when a server loses its clients.',
-  keepalived: 'With track_interface or a vrrp_script, keepalived notices when a server loses its clients.',
-  other: undefined,
-};
-
 function remedyFor({ node, effects: { disk, link } = {} }: TimelineEvent, stall: Stall): Claim['remedy'] {
   if (node !== stall.holder) return undefined;
   const isTimed = Number(stall.settings['drbd.disk-timeout']) > 0;
-  if (disk === 'hangs' && !isTimed)
-    return { text: 'Without disk-timeout, DRBD waits for its own disk for ever.' };
-  const text = link === 'unplugged' || link === 'down' ? linkWatchers[stall.cluster.manager] : undefined;
-  return text === undefined ? undefined : { text };
+  if (disk === 'hangs' && !isTimed) return diskTimeout;
+  const isCutOff = link === 'unplugged' || link === 'down';
+  return isCutOff ? safeguardsOf[stall.cluster.manager]?.lostClients : undefined;
 }
 
 /**

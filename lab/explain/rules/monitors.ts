@@ -5,6 +5,8 @@ import { around, quotesOf } from '../evidence/quotes.ts';
 import { assignment, joinNotes, msOf, settingNames, settingOf, settingsOf } from '../evidence/settings.ts';
 import { reasonAmong, restartedMs } from '../evidence/actions.ts';
 import { atStart, type Stall } from '../evidence/stall.ts';
+import { smallerFall } from '../../software/keepalived/advice.ts';
+import { shorterMonitorInterval } from '../../software/pacemaker/advice.ts';
 
 /**
  * Pacemaker reports a failed monitor twice: as the result on the server, and then in each decision of the
@@ -90,10 +92,7 @@ export function failedMonitor(stall: Stall): Claim[] {
     intervalMs > 1000 * shortIntervalSeconds && intervals.length === 1
       ? assignment(stall, intervals[0], `${shortIntervalSeconds}s`)
       : undefined;
-  const remedy = set && {
-    text: `With a shorter interval, the monitor of ${resource} notices such a failure sooner.`,
-    set,
-  };
+  const remedy = set && { ...shorterMonitorInterval(resource), set };
   const setting = joinNotes(settingsOf(stall, intervals), onFail);
   return [
     stoppedBy(failure, claim),
@@ -146,10 +145,7 @@ export function failedCheck(stall: Stall): Claim[] {
         `${resource}.${timedOut === true ? 'timeout' : 'interval'}`,
         `${resource}.fall`,
       ]),
-      remedy: set && {
-        text: 'With a smaller fall, keepalived reacts sooner, but also to a brief failure.',
-        set,
-      },
+      remedy: set && { ...smallerFall, set },
     },
   ];
 }

@@ -1,6 +1,6 @@
 import { inSeconds } from '../../results/figures.ts';
 import { isPrimary, runningServers } from '../../results/state/cluster-state.ts';
-import type { Claim, Remedy } from '../claim.ts';
+import type { Claim } from '../claim.ts';
 import {
   actionInWords,
   actionsOf,
@@ -24,6 +24,7 @@ import {
 import { during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, nextDownMs, serverAt, stateAt, type Span } from '../evidence/states.ts';
 import { takeoverSteps } from './takeover-steps.ts';
+import type { Advice } from '../../results/advice.ts';
 
 /**
  * An action that takes this long counts as trouble even if it succeeds. Not even emulated machines are
@@ -196,12 +197,12 @@ function primaryPeerOf({ server, toMs, resource, operation }: Action, stall: Sta
   return isPromotion && peer !== undefined ? `DRBD is still primary on ${peer}` : undefined;
 }
 
-function longerTimeout(action: Action, stall: Stall): Remedy | undefined {
+function longerTimeout(action: Action, stall: Stall): Advice | undefined {
   const name = timeoutNameOf(action, stall);
   const seconds = msOf(stall.settings[name ?? '']) / 1000;
   if (action.end?.timedOut !== true || Number.isNaN(seconds)) return undefined;
   return {
-    text: `If ${actionInWords(action)} is only slow, a longer timeout lets it finish.`,
+    change: `If ${actionInWords(action)} is only slow, a longer timeout lets it finish.`,
     set: assignment(stall, name, `${3 * seconds}s`),
   };
 }

@@ -2,8 +2,7 @@ import type { OutageInspection, Proof, Suspect } from '../../results/cluster/ins
 import { reasonOf } from '../../software/log-lines.ts';
 import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
 import { listed } from '../../util/text/counted.ts';
-import { shellQuote } from '../../util/programs/shell-quote.ts';
-import { stoppedBy, type Claim, type Remedy } from '../claim.ts';
+import { stoppedBy, type Claim } from '../claim.ts';
 import { actionsOf, quotesOfAction, reasonAmong, restartedMs } from '../evidence/actions.ts';
 import {
   before,
@@ -21,6 +20,7 @@ import { citeLines, settingOf } from '../evidence/settings.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { idleSpans, lengthOf, servingAt, stateAt } from '../evidence/states.ts';
 import { exitReasonOf } from '../../software/pacemaker/log.ts';
+import { cleanupAfterFailure, removalOf } from '../../software/pacemaker/advice.ts';
 
 /** The scheduler logs all lines of a decision within this time. */
 const decisionMs = 100;
@@ -51,7 +51,7 @@ export function schedulerProof(stall: Stall): Claim[] {
       server: proof.startsOn,
       resource: first?.resource ?? proof.service,
       setting: first && settingBehind(first, stall),
-      remedy: remedyFor(proof, proofs.length > 1),
+      remedy: removalOf(proof, proofs.length > 1),
     };
   });
 }
@@ -109,40 +109,6 @@ function settingBehind({ kind, name }: Suspect, stall: Stall): string | undefine
   return kind === 'location' || kind === 'dependency' ? citeLines(stall, name) : undefined;
 }
 
-function shortNameOf({ kind, name, value }: Suspect): string {
-  if (kind === 'failure') return 'that failure';
-  return kind === 'location' || kind === 'dependency' ? name : `${name}=${value}`;
-}
-
-function remedyFor({ without, service, startsOn }: Proof, hasAlternative: boolean): Remedy {
-  const names = without.map(shortNameOf);
-  const proven = `${hasAlternative ? 'Removing one of them is enough: without' : 'Without'} ${names.join(' and ')}, Pacemaker would start ${service} on ${startsOn}.`;
-  if (without.some(({ name }) => name.startsWith('drbd-fence-by-handler')))
-    return {
-      text: `DRBD has placed that constraint, because the data on ${startsOn} may be old. Remove it only if the replicas are in sync.`,
-    };
-  const commands = without.flatMap((each) => commandToRemove(each) ?? []);
-  if (commands.length < without.length) return { text: proven };
-  const lead = without.some(({ kind }) => kind === 'failure')
-    ? 'Fix its cause, and then run'
-    : 'To undo it, run';
-  return { text: `${proven} ${lead}:`, command: commands.join('; ') };
-}
-
-/**
- * Constraints that are part of the configuration have no such command. The user must decide how to change
- * them.
- */
-function commandToRemove({ kind, name, resource = '', server = '' }: Suspect): string | undefined {
-  const [quotedName, quotedResource, quotedServer] = [name, resource, server].map(shellQuote);
-  if (kind === 'failure') return `crm_resource --cleanup -r ${quotedResource} -N ${quotedServer}`;
-  if (kind === 'meta-attribute') return `crm_resource -r ${quotedResource} --meta -d ${quotedName}`;
-  if (kind === 'node-attribute' && name === 'standby') return `crm_standby -D -N ${quotedServer}`;
-  return kind === 'location' && name.startsWith('cli-')
-    ? `crm_resource --clear -r ${quotedResource}`
-    : undefined;
-}
-
 /**
  * Pacemaker logs that it keeps a resource off a server, after too many failures or after an error that it
  * regards as permanent.
@@ -195,10 +161,7 @@ export function banAfterFailure(stall: Stall): Claim[] {
       resource,
       event: ban,
       setting: isPermanent ? undefined : settingOf(stall, threshold),
-      remedy: {
-        text: 'Fix the cause of the failure, and then run:',
-        command: `crm_resource --cleanup -r ${shellQuote(resource)}`,
-      },
+      remedy: cleanupAfterFailure(resource),
     };
   });
 }

@@ -4,6 +4,7 @@ import { citeLines } from '../evidence/settings.ts';
 import { during, type Stall } from '../evidence/stall.ts';
 import { serverAt } from '../evidence/states.ts';
 import { probesMs, unicastProbes } from '../../software/linux/timers.ts';
+import { repeatedAnnouncement } from '../../software/keepalived/advice.ts';
 
 /** An ARP request is answered within milliseconds, and repeated after a second. */
 const answeredWithinMs = 1000;
@@ -60,9 +61,7 @@ function missedAnnouncement(stall: Stall): Claim[] {
       return [];
     const because = `${client} misses the announcement of ${node}, and keeps sending to the old MAC address`;
     const isKeepalived = stall.cluster.manager === 'keepalived';
-    const remedy = isKeepalived
-      ? { text: 'With garp_master_refresh, keepalived repeats its announcement.' }
-      : undefined;
+    const remedy = isKeepalived ? repeatedAnnouncement : undefined;
     const setting = citeLines(stall, 'garp_master_refresh', node);
     return { fromMs: atMs, toMs, strength: 'seen', phase: 'arp', server: node, because, setting, remedy };
   });

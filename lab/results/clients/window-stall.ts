@@ -12,3 +12,8 @@ export function isStallUnfinished(window: Window): boolean {
 export function expectsNoTakeover({ phases }: Pick<Window, 'phases'>): boolean {
   return phases.length === 1 && ['write', 'reconnect'].includes(phases[0]?.name ?? '');
 }
+
+/** Returns true for an automatic failback. A restart of heartbeat after a split brain does not count. */
+export function isFailback({ name, phases }: Window): boolean {
+  return ['failback', 'return'].includes(name) && !phases.some((phase) => phase.name === 'manager-restart');
+}

@@ -1,15 +1,5 @@
 import { z } from 'zod';
-
-/** A documented way to shorten a phase. */
-export const Advice = z.strictObject({
-  /** What to change, and what that gains. */
-  change: z.string(),
-  /** What that puts at risk. */
-  risk: z.string(),
-  /** Where both are documented. */
-  source: z.string(),
-});
-export type Advice = z.infer<typeof Advice>;
+import { StoredAdvice } from '../advice.ts';
 
 /** What determines the length of a phase. */
 export const phaseTimerFields = {
@@ -23,7 +13,7 @@ export const phaseTimerFields = {
    */
   timer: z.enum(['retry', 'timeo', 'reset']).optional(),
   /** Ways to shorten the phase; absent if none is known. */
-  shorten: z.array(Advice).optional(),
+  shorten: z.array(StoredAdvice).optional(),
 };
 
 /** Matches the events that have all of these fields. */

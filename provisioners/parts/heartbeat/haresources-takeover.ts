@@ -1,16 +1,29 @@
 import type { PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { avoidFailback, fasterDetection } from '../cluster/advice.ts';
+import { forPhase } from '../../../lab/results/advice.ts';
+import { noFailback, shorterDeadtimes } from '../../../lab/software/heartbeat/advice.ts';
+import { soonerTakeover } from '../../../lab/software/shorter-detection.ts';
 
 /** Returns the first phases of a takeover: the other server is declared dead, or releases its resources. */
 export function firstPhases({ cause, from, to, restarts }: Takeover, settings: Settings): PhaseMarker[] {
   if (restarts === true) return restartPhases(to, numberSetting(settings, 'deadtime'));
   return cause === 'node-lost'
-    ? [phase('detect', { on: to, about: from, settings, shorten: fasterDetection(settings) })]
+    ? [
+        phase('detect', {
+          on: to,
+          about: from,
+          settings,
+          shorten: forPhase(shorterDeadtimes(settings)[0]?.advice, soonerTakeover),
+        }),
+      ]
     : [
         phase('held-up', { on: from }),
-        phase('release', { on: to, settings, shorten: avoidFailback(settings) }),
+        phase('release', {
+          on: to,
+          settings,
+          shorten: forPhase(noFailback(settings), 'the service stays where it is, which avoids this stall'),
+        }),
       ];
 }
 

@@ -1,4 +1,3 @@
-import type { Advice } from '../../../lab/results/record.ts';
 import type { Budget, Setting, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
@@ -7,6 +6,7 @@ import { clientKernelLog } from '../cluster/clients.ts';
 import { followLogs } from '../guest/logging.ts';
 import { allEditions, wholeSeconds } from '../guest/setting-values.ts';
 import { parseInitiatorLine } from '../../../lab/software/iscsi/log.ts';
+import type { StoredAdvice } from '../../../lab/results/advice.ts';
 
 /** The timeouts in open-iscsi's iscsid.conf, in seconds. */
 export interface InitiatorTimes {
@@ -160,7 +160,7 @@ export function initiatorBehaviour(
 }
 
 /** Returns advice on the options of iscsid.conf that make initiators reconnect sooner. */
-function fasterReconnect({ noopInterval }: InitiatorTimes): Advice[] {
+function fasterReconnect({ noopInterval }: InitiatorTimes): StoredAdvice[] {
   return [
     {
       change: 'a smaller iscsi.loginTimeout: a login without a response is repeated sooner',

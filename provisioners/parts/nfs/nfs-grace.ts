@@ -2,6 +2,7 @@ import type { PhaseMarker } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
 import { graceRetrySeconds, type NfsTimes } from '../../../lab/software/nfs/timers.ts';
+import { graceDownToLease } from '../../../lab/software/nfs/advice.ts';
 
 /**
  * Returns the phases that an NFSv4 client goes through after a takeover: reconnect, grace and resume. The
@@ -26,14 +27,7 @@ export function gracePhases(
       on: to,
       setting: 'nfs.graceTime',
       governedBy: `the last client to reclaim its locks, or at most nfs.graceTime=${graceSeconds}`,
-      shorten: [
-        {
-          change:
-            'a smaller nfs.graceTime, down to nfs.leaseTime; this helps only if the grace period did not end early',
-          risk: 'a client that returns later cannot reclaim its locks and open files',
-          source: 'RFC 8881, 8.4.2',
-        },
-      ],
+      shorten: [graceDownToLease],
     }),
     phase('resume', {
       governedBy: `the client's retry after the grace period, which comes within ${graceRetrySeconds} s`,

@@ -1,4 +1,3 @@
-import type { Change } from '../../../lab/advice/savings.ts';
 import type { Explanation, ExplainedWindow } from '../explain.ts';
 import { phaseLabel } from '../../../lab/results/phases.ts';
 import { printable } from '../../../lab/util/text/printable.ts';
@@ -16,8 +15,10 @@ import {
 import { differenceLines } from '../differences.ts';
 import { timelineLines, type StoryRow } from '../story.ts';
 import { ordinaryWriteSeconds, type ExplainedPart } from './parts.ts';
-import { remedyLines, findingLines, testedOnSentence } from '../advice-lines.ts';
+import { remedyLines, findingLines, testedOnSentence, setOptions } from '../advice-lines.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
+import type { Saving } from '../../../lab/advice/saving.ts';
+import type { Advice } from '../../../lab/results/advice.ts';
 
 interface ExplainScreen extends Screen {
   /** Show what was observed, and by whom. */
@@ -116,18 +117,10 @@ function rowsOf(parts: readonly ExplainedPart[], withEvidence: boolean): StoryRo
 }
 
 function changeLines(explanation: Explanation, width: number): string[] {
-  const { changes, ineffective, prevention } = explanation;
-  const stallChanges = changes.filter(({ savesSeconds }) => savesSeconds !== 0);
+  const { savings, ineffective, prevention } = explanation;
+  const stallSavings = savings.filter(({ savesSeconds }) => savesSeconds !== 0);
   const rows = [
-    ...stallChanges.map((change) =>
-      change.setting === null
-        ? { name: change.phase, value: '', effect: `${change.change}. ${caveats(change)}` }
-        : {
-            name: change.setting,
-            value: `${change.from ?? ''} -> ${change.to ?? ''}`,
-            effect: `${change.savesSeconds === null ? `${change.reason}.` : savingText(change, change.savesSeconds)} ${caveats(change)}`,
-          },
-    ),
+    ...stallSavings.map(savingRow),
     ...ineffective.map(({ setting, value, why }) => ({ name: setting, value, effect: `${why}.` })),
   ];
   const widest = (cells: readonly string[]): number => Math.max(0, ...cells.map(({ length }) => length));
@@ -135,44 +128,56 @@ function changeLines(explanation: Explanation, width: number): string[] {
   const valueWidth = widest(rows.map(({ value }) => printable(value)));
   const lead = (name: string, value: string): string =>
     `  ${printable(name).padEnd(nameWidth)}  ${printable(value).padEnd(valueWidth)}  `;
-  const edits = stallChanges.flatMap(({ lines = [] }) => lines.map((line) => `Change ${line}`));
-  const [option] = stallChanges.flatMap((change) => change.option ?? []);
+  const edits = stallSavings.flatMap(({ advice: { lines = [] } }) => lines.map((line) => `Change ${line}`));
+  const set = stallSavings.find(({ advice }) => advice.set !== undefined)?.advice.set;
   const tryIt =
-    option === undefined ? [] : [`Try it: repeat the run with ${option} added, then run lab compare`];
+    set === undefined ? [] : [`Try it: repeat the run with ${setOptions(set)} added, then run lab compare`];
   return [
     ...remedyLines(explanation.remedies, width - 2).map((line) => `  ${line}`),
-    ...(prevention === '' ? [] : indented([prevention], width)),
+    ...(prevention === undefined ? [] : indented([prevention.change], width)),
     ...rows.flatMap(({ name, value, effect }) => hanging(lead(name, value), effect, width)),
     ...indented([...edits, ...tryIt], width),
   ];
 }
 
-function caveats({ risk, ...change }: Change): string {
-  return `${capitalised(risk)}. ${testedOnSentence(change)}`;
+function savingRow({ advice, phase, savesSeconds }: Saving): { name: string; value: string; effect: string } {
+  const { change, setting, reason = '' } = advice;
+  if (setting === undefined) return { name: phase, value: '', effect: `${change}. ${caveats(advice)}` };
+  const gain = savesSeconds === null ? `${reason}.` : savingText(advice, savesSeconds);
+  return {
+    name: setting.name,
+    value: `${setting.from} -> ${setting.to}`,
+    effect: `${gain} ${caveats(advice)}`,
+  };
+}
+
+function caveats(advice: Advice): string {
+  return `${capitalised(advice.risk ?? '')}. ${testedOnSentence(advice)}`;
 }
 
 /**
  * Returns e.g. `saves about 7 s, with keepalive=1.` The caller prints the change's first setting; this adds
  * the others.
  */
-function savingText({ change }: Change, seconds: number): string {
-  const others = change.split(' ').slice(1);
+function savingText({ set = [] }: Advice, seconds: number): string {
+  const others = set.slice(1);
   return `saves about ${aboutSeconds(seconds)}${others.length === 0 ? '' : `, with ${listed(others)}`}.`;
 }
 
 /** How long no client could lock a file, by cause, and what would shorten that. */
-function lockLines({ locking, changes }: Explanation, screen: ExplainScreen): string[] {
+function lockLines({ locking, savings }: Explanation, screen: ExplainScreen): string[] {
   if (locking === null) return [];
   const { width, paint, evidence } = screen;
   const length = `${locking.open ? 'at least ' : ''}${shortSeconds(locking.seconds)}`;
   const causes = locking.parts.flatMap(({ phase, seconds }) =>
     seconds === null || seconds < 0.05 ? [] : [`${phaseLabel(phase)} ${shortSeconds(seconds)}`],
   );
-  const gains = changes
+  const gains = savings
     .filter(({ savesLockSeconds }) => savesLockSeconds > 0)
-    .map((change) => {
-      const risk = change.savesSeconds === 0 ? ` ${caveats(change)}` : '';
-      return `${change.setting ?? ''}=${change.to ?? ''} ${savingText(change, change.savesLockSeconds)}${risk}`;
+    .map(({ advice, savesSeconds, savesLockSeconds }) => {
+      const { name = '', to = '' } = advice.setting ?? {};
+      const risk = savesSeconds === 0 ? ` ${caveats(advice)}` : '';
+      return `${name}=${to} ${savingText(advice, savesLockSeconds)}${risk}`;
     });
   const lines = evidence
     ? timelineLines(rowsOf(locking.parts, true), screen)

@@ -1,30 +1,32 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { aboutSeconds, capitalised } from '../../shared/figures.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
-import { changesOf, type Change } from '../../../lab/advice/savings.ts';
-import { confirmedFindings, splitBrainAdvice } from '../../../lab/advice/confirmed-findings.ts';
+import { confirmedFindings } from '../../../lab/advice/confirmed-findings.ts';
 import { remediesOf } from '../../../lab/advice/remedies.ts';
 import { nonBreaking } from '../../shared/page.ts';
-import { testedOnSentence } from '../advice-lines.ts';
+import { testedOnSentence, setOptions } from '../advice-lines.ts';
+import { splitBrainAdvice } from '../../../lab/advice/split-brain.ts';
+import { savingsOf } from '../../../lab/advice/savings.ts';
+import type { Saving } from '../../../lab/advice/saving.ts';
 
 /** Renders the confirmed audit findings and the suggested changes, each with its saving, reason and risk. */
 export function changeSection(record: RunRecord): Html {
-  const changes = changesOf(record);
+  const savings = savingsOf(record);
   const prevention = splitBrainAdvice(record);
   const findings = confirmedFindings(record).map(
-    ({ id, place, message, remedy, tryIt }) =>
-      h`<p><code>${place}</code> <b>${id}</b>: ${message} ${remedy}</p>${tryIt !== undefined && h`<p>Try it: <code>${tryIt}</code></p>`}`,
+    ({ id, place, advice: { reason, change, tryIt } }) =>
+      h`<p><code>${place}</code> <b>${id}</b>: ${reason} ${change}</p>${tryIt !== undefined && h`<p>Try it: <code>${tryIt}</code></p>`}`,
   );
   const remedies = remediesOf(record).map(
-    ({ text, command, tryIt }) =>
-      h`<p>${text} ${command !== undefined && h`<code>${command}</code>`}</p>${tryIt !== undefined && h`<p>Try it: <code>${tryIt}</code></p>`}`,
+    ({ change, command, tryIt }) =>
+      h`<p>${change} ${command !== undefined && h`<code>${command}</code>`}</p>${tryIt !== undefined && h`<p>Try it: <code>${tryIt}</code></p>`}`,
   );
-  if (changes.length + findings.length + remedies.length === 0 && prevention === '') return h``;
-  const option = changes.find((change) => change.option !== null)?.option ?? null;
+  if (savings.length + findings.length + remedies.length === 0 && prevention === undefined) return h``;
+  const set = savings.find(({ advice }) => advice.set !== undefined)?.advice.set;
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>
-${remedies}${findings}${prevention !== '' && h`<p>${prevention}</p>`}
-${changes.length > 0 && changeTable(changes.map(rowOf))}
-${option !== null && h`<p class="note">Try it: repeat the run with <code>${option}</code> added, then run <code>lab compare</code>.</p>`}</section>`;
+${remedies}${findings}${prevention && h`<p>${prevention.change}</p>`}
+${savings.length > 0 && changeTable(savings.map(rowOf))}
+${set && h`<p class="note">Try it: repeat the run with <code>${setOptions(set)}</code> added, then run <code>lab compare</code>.</p>`}</section>`;
 }
 
 type ChangeRow = Record<'saves' | 'reason' | 'risk' | 'change', Content> & { tested: string };
@@ -38,19 +40,19 @@ export function changeTable(rows: readonly ChangeRow[]): Html {
   )}</tbody></table>`;
 }
 
-function rowOf(change: Change): ChangeRow {
-  const { reason, governedBy, setting, from, risk, option, savesSeconds, savesLockSeconds } = change;
+function rowOf({ advice, governedBy, savesSeconds, savesLockSeconds }: Saving): ChangeRow {
+  const { change, reason = '', risk = '', set, setting, lines = [] } = advice;
   return {
     saves: [
       savesSeconds !== null && savesSeconds > 0 && h`<b>${nonBreaking(aboutSeconds(savesSeconds))}</b>`,
       savesLockSeconds > 0 && h`<span>${nonBreaking(`${aboutSeconds(savesLockSeconds)} for locks`)}</span>`,
     ],
-    reason: h`${capitalised(reason)} <code>${setting === null ? governedBy : `${setting}=${from ?? ''}`}</code>`,
+    reason: h`${capitalised(reason)} <code>${setting === undefined ? governedBy : `${setting.name}=${setting.from}`}</code>`,
     risk: nonBreaking(capitalised(risk)),
     change: [
-      option === null ? change.change : h`<code>${option}</code>`,
-      ...(change.lines ?? []).map((line) => h`<br><code>${line}</code>`),
+      set === undefined ? change : h`<code>${setOptions(set)}</code>`,
+      ...lines.map((line) => h`<br><code>${line}</code>`),
     ],
-    tested: testedOnSentence(change),
+    tested: testedOnSentence(advice),
   };
 }

@@ -9,13 +9,14 @@ import { galleryRun } from '../../fixtures/gallery.ts';
 import { parseRecord } from '../../fixtures/kept-records.ts';
 import type { KeptFinding } from '../../../lab/results/cluster/twin-facts.ts';
 import { evidence } from '../../../lab/advice/finding-evidence.ts';
-import { confirmedFindings, splitBrainAdvice } from '../../../lab/advice/confirmed-findings.ts';
+import { confirmedFindings } from '../../../lab/advice/confirmed-findings.ts';
 import { harmSentences } from '../../../reports/run/harm-sentences.ts';
 import { findingLines } from '../../../reports/run/advice-lines.ts';
+import { splitBrainAdvice } from '../../../lab/advice/split-brain.ts';
 
 const real = (name: string): RunRecord =>
   parseRecord(
-    gunzipSync(readFileSync(new URL(`../../../fixtures/${name}.json.gz`, import.meta.url))).toString(),
+    gunzipSync(readFileSync(new URL(`../../fixtures/${name}.json.gz`, import.meta.url))).toString(),
     name,
   );
 const failback = real('records/schema-8-hard-halt');
@@ -426,7 +427,7 @@ describe('a finding of the audit', () => {
       },
       { id: 'no-fencing', set: ['property.stonith-enabled=true'] },
     );
-    expect(confirmedFindings(record)[0]?.tryIt).to.match(/^lab scenario cluster-link-cut /);
+    expect(confirmedFindings(record)[0]?.advice.tryIt).to.match(/^lab scenario cluster-link-cut /);
   });
 
   it('has one command with the file of the scenario, the settings of the run and the remedy', () => {
@@ -442,32 +443,32 @@ describe('a finding of the audit', () => {
       "           Try it: lab scenario /a/scenario.yaml --stack '/my cluster' --set deadtime=5 --set autoFailback=off --seed 7",
     ]);
     const blow = { seed: 7, run: 2, of: 3, heartbeatIntervalMs: 2000, waitMs: 900 };
-    expect(confirmedFindings({ ...record, blow })[0]?.tryIt).to.include('--seed 7 --repeat 3');
+    expect(confirmedFindings({ ...record, blow })[0]?.advice.tryIt).to.include('--seed 7 --repeat 3');
   });
 });
 
 describe('the advice against lost writes', () => {
   it('names another stack only for a built-in one', () => {
-    expect(splitBrainAdvice(split)).to.contain('--stack pacemaker-nfs');
-    expect(splitBrainAdvice({ ...split, twin })).to.contain('stonith_host');
+    expect(splitBrainAdvice(split)?.change).to.contain('--stack pacemaker-nfs');
+    expect(splitBrainAdvice({ ...split, twin })?.change).to.contain('stonith_host');
     expect(
-      splitBrainAdvice({ ...split, twin, cluster: { ...split.cluster, manager: 'keepalived' } }),
+      splitBrainAdvice({ ...split, twin, cluster: { ...split.cluster, manager: 'keepalived' } })?.change,
     ).to.contain('keepalived cannot fence');
     expect(
-      splitBrainAdvice({ ...stale, twin, cluster: { ...stale.cluster, manager: 'pacemaker' } }),
+      splitBrainAdvice({ ...stale, twin, cluster: { ...stale.cluster, manager: 'pacemaker' } })?.change,
     ).to.contain('--set drbd.fencing');
   });
 
   it('names no fencing policy that would not have helped', () => {
-    expect(splitBrainAdvice({ ...alone, twin })).to.equal('');
+    expect(splitBrainAdvice({ ...alone, twin })).to.equal(undefined);
   });
 
   it('does not suggest what the cluster has already', () => {
-    expect(splitBrainAdvice({ ...split, stack: 'pacemaker-nfs' })).to.equal('');
-    expect(splitBrainAdvice({ ...stale, settings: { 'drbd.fencing': 'resource-only' } })).to.equal('');
+    expect(splitBrainAdvice({ ...split, stack: 'pacemaker-nfs' })).to.equal(undefined);
+    expect(splitBrainAdvice({ ...stale, settings: { 'drbd.fencing': 'resource-only' } })).to.equal(undefined);
   });
 
   it('is left to a confirmed finding', () => {
-    expect(splitBrainAdvice(audited(split, { id: 'no-fencing' }))).to.equal('');
+    expect(splitBrainAdvice(audited(split, { id: 'no-fencing' }))).to.equal(undefined);
   });
 });

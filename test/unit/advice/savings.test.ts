@@ -1,15 +1,16 @@
 import { expect } from 'chai';
-import { timeoTuning } from '../../../lab/results/advice/tuning.ts';
 import { type RunRecord } from '../../../lab/results/record.ts';
-import { changesOf, phasesWithoutAdvice } from '../../../lab/advice/savings.ts';
+import { savingsOf, phasesWithoutAdvice } from '../../../lab/advice/savings.ts';
 import { recordWithOpenStall } from '../../fixtures/bad-records.ts';
 import { keptRecord, parseRecord } from '../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
+import { shorterTimeo } from '../../../lab/software/nfs/advice.ts';
+import { setOptions } from '../../../reports/run/advice-lines.ts';
 
 const kept = (name: Parameters<typeof keptRecord>[0]): RunRecord => parseRecord(keptRecord(name), name);
 const listed = (record: RunRecord): [string | null, number | null][] =>
-  changesOf(record).map(({ option, savesSeconds }) => [
-    option,
+  savingsOf(record).map(({ advice: { set }, savesSeconds }) => [
+    set === undefined ? null : setOptions(set),
     savesSeconds === null ? null : Math.round(savesSeconds),
   ]);
 
@@ -68,7 +69,7 @@ describe('what could be changed', () => {
           phase.name === 'mount' ? { ...phase, name: 'grace', seconds, shorten } : phase,
         ),
       }));
-      return changesOf({ ...record, windows }).some(({ phase }) => phase === 'grace period');
+      return savingsOf({ ...record, windows }).some(({ phase }) => phase === 'grace period');
     };
     expect([0.019, 1, 5].map(advised)).to.deep.equal([false, false, true]);
   });
@@ -89,7 +90,7 @@ describe('what could be changed', () => {
 
   it('is a failback that is not needed, but no move that an operator ordered', () => {
     expect(listed(kept('schema-2-hard-halt'))).to.deep.include(['--set autoFailback=off', 19]);
-    const switched = changesOf(kept('schema-5-virtual-time')).map(({ setting }) => setting);
+    const switched = savingsOf(kept('schema-5-virtual-time')).map(({ advice }) => advice.setting?.name);
     expect(switched).to.deep.equal(['nfs.version', 'nfs.graceTime']);
   });
 
@@ -101,7 +102,7 @@ describe('what could be changed', () => {
   });
 
   it('knows when a client repeats its request with that timeo', () => {
-    const times = (options: string) => timeoTuning({ 'nfs.mountOptions': options })?.repeatedAfterSeconds;
+    const times = (options: string) => shorterTimeo({ 'nfs.mountOptions': options })?.repeatedAfterSeconds;
     expect(times('hard,timeo=700')).to.deep.equal([10, 30, 40, 60, 70]);
     expect(times('hard,timeo=1200,retrans=5')).to.deep.equal([10, 30, 60, 70, 90, 120]);
     expect(times('timeo=300,retrans=0')).to.deep.equal([10, 20, 30]);
@@ -112,7 +113,7 @@ describe('what could be changed', () => {
   });
 
   it('ignores what older records say about deadtime', () => {
-    const changes = changesOf(kept('schema-3-fail')).map(({ change }) => change);
+    const changes = savingsOf(kept('schema-3-fail')).map(({ advice }) => advice.change);
     expect(changes.join()).to.contain('deadtime=30').and.not.to.contain('DRBD');
   });
 
@@ -125,21 +126,19 @@ describe('what could be changed', () => {
         phase.name === 'mount' ? { ...phase, name: 'thaw', governedBy: 'thaw=3', shorten } : phase,
       ),
     }));
-    expect(changesOf({ ...record, windows })).to.have.length(1);
-    expect(changesOf({ ...record, windows })[0]).to.include({
-      change: 'a faster thaw',
-      option: null,
-      trial: null,
-    });
+    expect(savingsOf({ ...record, windows })).to.have.length(1);
+    expect(savingsOf({ ...record, windows })[0]?.advice)
+      .to.include(shorten[0])
+      .and.not.to.have.property('set');
     expect(phasesWithoutAdvice({ ...record, windows }).phases).not.to.include('thaw');
   });
 
   it('has what shortens the time without file locks', () => {
-    const [version, change, ...others] = changesOf(kept('schema-5-virtual-time'));
+    const [version, change, ...others] = savingsOf(kept('schema-5-virtual-time'));
     expect(others).to.be.empty;
-    expect(version).to.include({ option: '--set nfs.version=4.2', savesSeconds: 0 });
-    expect(change).to.include({
-      option: '--set nfs.graceTime=30 --set nfs.leaseTime=30',
+    expect(version).to.nested.include({ 'advice.change': 'nfs.version=4.2', savesSeconds: 0 });
+    expect(change).to.nested.include({
+      'advice.change': 'nfs.graceTime=30 nfs.leaseTime=30',
       savesLockSeconds: 60,
       savesSeconds: 0,
     });

@@ -2,8 +2,9 @@ import { expect } from 'chai';
 import { mean } from 'simple-statistics';
 import { meanOf, measures, readSeries, type SmallRecord } from '../../../bench/advice/series.ts';
 import { trials, type Trial } from '../../../lab/advice/trials.ts';
-import { changesOf } from '../../../lab/advice/savings.ts';
+import { savingsOf } from '../../../lab/advice/savings.ts';
 import { testedOnSentence } from '../../../reports/run/advice-lines.ts';
+import { newValue } from '../../../lab/results/advice.ts';
 
 /** Returns how the runs contradict the advice that `lab` gives for those before the change. */
 function contradictions(
@@ -13,17 +14,17 @@ function contradictions(
 ): string[] {
   const figures = after.map(measures[measure]);
   const pairs = before.map((record, i) => ({
-    advice: changesOf(record).find((change) => change.setting === setting),
+    saving: savingsOf(record).find(({ advice }) => advice.setting?.name === setting),
     saved: measures[measure](record) - (figures[i] ?? Infinity),
   }));
-  if (pairs.some(({ advice }) => advice === undefined)) return ['not advised'];
+  if (pairs.some(({ saving }) => saving === undefined)) return ['not advised'];
   if (pairs.some(({ saved }) => saved <= 0)) return ['a run gained nothing'];
   if (measure === 'EACCES errors') return figures.some((failed) => failed > 0) ? ['writes still fail'] : [];
   // For some runs, another value is advised. An estimate is a mean over the moments of a fault.
-  const advised = pairs.filter(({ advice }) => advice?.change === set.join(' '));
+  const advised = pairs.filter(({ saving }) => saving?.advice.change === set.join(' '));
   if (advised.length === 0) return [];
   const promised = mean(
-    advised.map(({ advice }) => advice?.[measure === 'stall' ? 'savesSeconds' : 'savesLockSeconds'] ?? 0),
+    advised.map(({ saving }) => saving?.[measure === 'stall' ? 'savesSeconds' : 'savesLockSeconds'] ?? 0),
   );
   const saved = mean(advised.map((pair) => pair.saved));
   return saved >= 0.75 * promised && saved <= 2 * promised
@@ -71,12 +72,10 @@ describe('advice', () => {
   });
 
   it('says whether it was tested', () => {
-    const [first] = readSeries({ stack: 'heartbeat-sarge', scenario: 'crash', set: [] }).flatMap(changesOf);
-    const trial = first?.trial ?? null;
-    expect(testedOnSentence({ trial, change: 'deadtime=5' })).to.equal(
+    expect(testedOnSentence(newValue('deadtime', 10, 5))).to.equal(
       'Tested on heartbeat-sarge: stall from 13.3 to 6.6 s.',
     );
-    expect(testedOnSentence({ trial, change: 'deadtime=30' })).to.include('with deadtime=5:');
-    expect(testedOnSentence({ trial: null, change: 'a faster thaw' })).to.equal('Not tested.');
+    expect(testedOnSentence(newValue('deadtime', 60, 30))).to.include('with deadtime=5:');
+    expect(testedOnSentence({ change: 'a faster thaw' })).to.equal('Not tested.');
   });
 });

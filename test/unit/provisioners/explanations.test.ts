@@ -1,11 +1,5 @@
 import { expect } from 'chai';
 import { stacks } from '../../../lab/cli/registry.ts';
-import {
-  noFailback,
-  shorterDetections,
-  shorterGrace,
-  timeoTuning,
-} from '../../../lab/results/advice/tuning.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { PhaseMarker, Stack, Takeover } from '../../../lab/stack.ts';
 import { heartbeatEtchApache } from '../../../provisioners/heartbeat-etch-apache.ts';
@@ -15,6 +9,9 @@ import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
 import { pacemakerNfs } from '../../../provisioners/pacemaker-nfs.ts';
 import { explainsTakeovers } from './explains-takeovers.ts';
+import { noFailback, shorterDeadtimes } from '../../../lab/software/heartbeat/advice.ts';
+import { shorterTokens } from '../../../lab/software/corosync/advice.ts';
+import { shorterGrace, shorterTimeo } from '../../../lab/software/nfs/advice.ts';
 
 type Overrides = Readonly<Record<string, string>>;
 
@@ -193,8 +190,9 @@ describe('advice of a stack', () => {
   it('names values that the stack accepts', () => {
     for (const stack of stacks) {
       const own = settings(stack, {});
-      const tunings = [...shorterDetections(own), shorterGrace(own), timeoTuning(own), noFailback(own)];
-      const sets = tunings.flatMap((tuning) => (tuning === undefined ? [] : [tuning.set]));
+      const detections = [...shorterDeadtimes(own), ...shorterTokens(own)].map(({ advice }) => advice);
+      const all = [...detections, shorterGrace(own), shorterTimeo(own)?.advice, noFailback(own)];
+      const sets = all.map((advice) => advice?.set).filter((set) => set !== undefined);
       expect(sets, stack.name).not.to.be.empty;
       for (const set of sets)
         settings(
@@ -227,7 +225,7 @@ describe('advice of a stack', () => {
 
 describe('the risk of a shorter detection', () => {
   it('does not tell the owner of a twin with fence devices that there is no fencing', () => {
-    const [detection] = shorterDetections({ token: 3000, 'fence.failing': 'none' });
-    expect(detection?.risk).to.include('it is then fenced, if your cluster fences');
+    const [detection] = shorterTokens({ token: 3000, 'fence.failing': 'none' });
+    expect(detection?.advice.risk).to.include('it is then fenced, if your cluster fences');
   });
 });

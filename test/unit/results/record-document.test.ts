@@ -18,6 +18,7 @@ const declarations = new Map(
     'events/timeline',
     'events/fault-effects',
     'cluster/twin-facts',
+    'advice',
     'cluster/cluster-facts',
     'cluster/inspection',
     'run-summary',

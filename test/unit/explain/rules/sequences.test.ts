@@ -12,13 +12,13 @@ import { resultOf } from '../../../../lab/campaigns/nightly/run-prepared.ts';
 import { longestLockWait } from '../../../../lab/results/clients/lock-wait.ts';
 import { type Phase, type RunRecord } from '../../../../lab/results/record.ts';
 import { parseRecord } from '../../../fixtures/kept-records.ts';
-import { splitBrainAdvice } from '../../../../lab/advice/confirmed-findings.ts';
 import { unavoidableStallSentence, verdictSentence } from '../../../../reports/run/verdict.ts';
-import { changesOf } from '../../../../lab/advice/savings.ts';
+import { savingsOf } from '../../../../lab/advice/savings.ts';
 import { explain, lateHeartbeats } from '../../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
+import { splitBrainAdvice } from '../../../../lab/advice/split-brain.ts';
 
 /** Records of real runs in virtual time. */
 const recordOf = (name: string): RunRecord =>
@@ -129,8 +129,10 @@ describe('a stall with several faults', () => {
   it('names a takeover with old data as the cause of a loss', () => {
     const record = recordOf('stale-standby');
     expect(verdictSentence(record)).to.contain('nfs01 took over with old data');
-    expect(splitBrainAdvice(record)).to.match(/^A fencing policy/);
-    expect(splitBrainAdvice({ ...recordOf('crash-in-takeover'), clients: record.clients })).to.equal('');
+    expect(splitBrainAdvice(record)?.change).to.match(/^A fencing policy/);
+    expect(splitBrainAdvice({ ...recordOf('crash-in-takeover'), clients: record.clients })).to.equal(
+      undefined,
+    );
   });
 
   it('has a verdict that names the cause', () => {
@@ -214,7 +216,7 @@ describe('a stall after two servers had the address', () => {
   });
 
   it('is no failback if heartbeat restarts itself', () => {
-    expect(changesOf(split).map(({ change }) => change)).to.deep.equal([]);
+    expect(savingsOf(split)).to.deep.equal([]);
   });
 
   it('has no late heartbeat but for those that the partition held up', () => {

@@ -1,0 +1,30 @@
+import type { Safeguards, Advice } from '../../results/advice.ts';
+
+export const keepalivedSafeguards: Safeguards = {
+  twoActive: {
+    change:
+      'keepalived cannot fence, so it cannot prevent two active servers. A longer advert_int rides out longer pauses.',
+  },
+  oldData: { change: 'keepalived cannot detect an outdated replica, so monitor the DRBD connection.' },
+  lostClients: {
+    change: 'With track_interface or a vrrp_script, keepalived notices when a server loses its clients.',
+  },
+};
+
+export const repeatedAnnouncement: Advice = {
+  change: 'With garp_master_refresh, keepalived repeats its announcement.',
+};
+
+export const startupDelay: Advice = {
+  change:
+    'With vrrp_startup_delay, keepalived waits after a boot. That helps if the network is ready by then.',
+};
+
+export const demotionByScript: Advice = {
+  change:
+    'keepalived leaves the demotion to notify_backup, to notify_fault in the FAULT state, and to notify_stop when it is stopped. Check the script for this case.',
+};
+
+export const smallerFall: Advice = {
+  change: 'With a smaller fall, keepalived reacts sooner, but also to a brief failure.',
+};

@@ -1,0 +1,103 @@
+import { newValue, type Advice, type Safeguards, type StoredAdvice } from '../../results/advice.ts';
+import type { Settings } from '../../stack.ts';
+import type { FenceDelay } from './timers.ts';
+import type { Proof, Suspect } from '../../results/cluster/inspection.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
+
+/**
+ * Advises starting the address after the export; undefined if the export is already there by the time clients
+ * can connect.
+ */
+export function addressLast(settings: Settings): Advice | undefined {
+  if (settings['order'] !== 'article' || settings['nfsserver'] === 'cloned' || settings['portblock'] === true)
+    return undefined;
+  return {
+    ...newValue('order', 'article', 'export-before-address'),
+    reason: 'writes failed with EACCES, because the address starts before the export and stops after it',
+    risk: 'the stall is longer, because clients wait for the back-off of TCP, and a soft mount may give up',
+    source: 'SUSE, Highly Available NFS Storage with DRBD and Pacemaker',
+  };
+}
+
+export function shorterFenceDelay({ setting, ofDevice }: FenceDelay): StoredAdvice[] {
+  const change = `a smaller ${setting}: the standby takes over sooner`;
+  if (ofDevice !== undefined)
+    return ofDevice.risk === undefined ? [] : [{ change, risk: ofDevice.risk, source: 'sbd(8)' }];
+  const risk = 'in a partition, the standby may win the fence race and cause a needless failover';
+  return [{ change, risk, source: 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay' }];
+}
+
+export const pacemakerSafeguards: Safeguards = {
+  twoActive: {
+    change:
+      'Fencing prevents two active servers. It needs stonith-enabled=true and a fence device for each server.',
+  },
+  oldData: {
+    change: 'A fencing policy in DRBD prevents a takeover with old data: --set drbd.fencing=resource-only',
+  },
+  lostClients: {
+    change: 'With a ping resource and a location rule, Pacemaker notices when a server loses its clients.',
+  },
+};
+
+export function secondFencingLevel(server: string): Advice {
+  return {
+    change: `With a second fencing level, such as a switched power outlet or SBD, ${server} can be fenced when its first device fails.`,
+  };
+}
+
+export function missingFenceDevice(server: string): Advice {
+  return {
+    change: `No fence device was tried. Check that one lists ${server}, and that the other server may use it.`,
+  };
+}
+
+export function shorterMonitorInterval(resource: string): Advice {
+  return { change: `With a shorter interval, the monitor of ${resource} notices such a failure sooner.` };
+}
+
+export const monitorThatWrites: Advice = {
+  change: 'The monitor of Filesystem only tests a write with OCF_CHECK_LEVEL=20.',
+};
+
+export function cleanupAfterFailure(resource: string): Advice {
+  return {
+    change: 'Fix the cause of the failure, and then run:',
+    command: `crm_resource --cleanup -r ${shellQuote(resource)}`,
+  };
+}
+
+/** Says how to remove what keeps Pacemaker from starting a service, as its scheduler has proven. */
+export function removalOf({ without, service, startsOn }: Proof, hasAlternative: boolean): Advice {
+  const names = without.map(shortNameOf);
+  const proven = `${hasAlternative ? 'Removing one of them is enough: without' : 'Without'} ${names.join(' and ')}, Pacemaker would start ${service} on ${startsOn}.`;
+  if (without.some(({ name }) => name.startsWith('drbd-fence-by-handler')))
+    return {
+      change: `DRBD has placed that constraint, because the data on ${startsOn} may be old. Remove it only if the replicas are in sync.`,
+    };
+  const commands = without.flatMap((each) => commandToRemove(each) ?? []);
+  if (commands.length < without.length) return { change: proven };
+  const lead = without.some(({ kind }) => kind === 'failure')
+    ? 'Fix its cause, and then run'
+    : 'To undo it, run';
+  return { change: `${proven} ${lead}:`, command: commands.join('; ') };
+}
+
+function shortNameOf({ kind, name, value }: Suspect): string {
+  if (kind === 'failure') return 'that failure';
+  return kind === 'location' || kind === 'dependency' ? name : `${name}=${value}`;
+}
+
+/**
+ * Constraints that are part of the configuration have no such command. The user must decide how to change
+ * them.
+ */
+function commandToRemove({ kind, name, resource = '', server = '' }: Suspect): string | undefined {
+  const [quotedName, quotedResource, quotedServer] = [name, resource, server].map(shellQuote);
+  if (kind === 'failure') return `crm_resource --cleanup -r ${quotedResource} -N ${quotedServer}`;
+  if (kind === 'meta-attribute') return `crm_resource -r ${quotedResource} --meta -d ${quotedName}`;
+  if (kind === 'node-attribute' && name === 'standby') return `crm_standby -D -N ${quotedServer}`;
+  return kind === 'location' && name.startsWith('cli-')
+    ? `crm_resource --clear -r ${quotedResource}`
+    : undefined;
+}

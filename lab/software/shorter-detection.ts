@@ -1,0 +1,37 @@
+import type { Advice } from '../results/advice.ts';
+import type { Settings } from '../stack.ts';
+
+/** Advice that makes the cluster declare a silent server dead sooner, and the times that follow from it. */
+export interface ShorterDetection {
+  advice: Advice;
+  /**
+   * The shortest and longest detection time with the new value. The time varies with how recent the last
+   * heartbeat was.
+   */
+  leastSeconds: number;
+  mostSeconds: number;
+  /** The longest detection time with the present value. */
+  currentMostSeconds: number;
+}
+
+/** Returns the reason and the risk of declaring a server dead after this many seconds of silence. */
+export function aboutDetectionAfter(seconds: number, settings: Settings): Pick<Advice, 'reason' | 'risk'> {
+  return {
+    reason: 'no server took over until the lost server was declared dead',
+    risk: `a server that is too busy to send a heartbeat for ${seconds} s is declared dead; ${falseAlarmOf(settings)}`,
+  };
+}
+
+/** Says what happens to a healthy server that has been declared dead. */
+function falseAlarmOf(settings: Settings): string {
+  if (settings['fencing'] === 'host') return 'it is then switched off and on';
+  // A twin's settings show that it has a fence device, but not whether fencing works. So the warning for a
+  // twin names both outcomes.
+  const mayFence = Object.keys(settings).some((name) => /^(?:fence|sbd)\./.test(name));
+  return mayFence
+    ? 'it is then fenced, if your cluster fences, or else both servers can be active'
+    : 'without fencing, both servers are then active';
+}
+
+/** What a shorter detection gains. */
+export const soonerTakeover = 'the other server takes over sooner';
