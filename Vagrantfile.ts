@@ -1,17 +1,12 @@
 import { addressOf } from './lab/machines/topology.ts';
-import { baseBoxLines, boxSource, defaultBootTimeoutSeconds } from './lab/providers/vagrantfile/box.ts';
-import { dialects } from './lab/providers/vagrantfile/dialects.ts';
-import { block, hashComment, rubyString } from './lab/providers/vagrantfile/ruby.ts';
-import { addressOptions, nicsInOrder } from './lab/providers/vagrantfile/machine.ts';
-import { networkName } from './lab/providers/vagrantfile/names.ts';
-import { oldSshPreamble, oldSshSettings } from './lab/providers/vagrantfile/old-ssh.ts';
-import type { VagrantProvider, VagrantfileRequest } from './lab/providers/vagrantfile/request.ts';
-import {
-  asFolder,
-  asOneFile,
-  type Draft,
-  type VagrantFolderFile,
-} from './lab/providers/vagrantfile/ruby-files.ts';
+import { baseBoxLines, boxSource, defaultBootTimeoutSeconds } from './lab/vagrantfile/box.ts';
+import { dialects } from './lab/vagrantfile/dialects.ts';
+import { block, hashComment, rubyString } from './lab/vagrantfile/ruby.ts';
+import { addressOptions, nicsInOrder } from './lab/vagrantfile/machine.ts';
+import { networkName } from './lab/vagrantfile/names.ts';
+import { oldSshPreamble, oldSshSettings } from './lab/vagrantfile/old-ssh.ts';
+import type { VagrantProvider, VagrantfileRequest } from './lab/vagrantfile/request.ts';
+import { asFolder, asOneFile, type Draft, type VagrantFolderFile } from './lab/vagrantfile/ruby-files.ts';
 
 const providerTitles: Readonly<Record<VagrantProvider, string>> = {
   virtualbox: 'VirtualBox',

@@ -33,9 +33,9 @@ export const mayImport = {
   'lab/machines/fabric': 'lab/machines lab/util',
   'lab/stack':
     'lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack.ts lab/util',
-  'lab/providers/vagrantfile':
+  'lab/vagrantfile':
     'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/machines/host lab/stack lab/stack.ts lab/util',
-  'Vagrantfile.ts': 'lab/machines lab/providers/vagrantfile',
+  'Vagrantfile.ts': 'lab/machines lab/vagrantfile',
 
   // a user's own cluster: reading its files, and finding problems in them
   'lab/own-cluster': 'lab/machines/platforms lab/providers/qemu lab/util',

@@ -107,7 +107,7 @@ describe('the package', function () {
       'dist/index.js',
       'dist/index.d.ts',
       'dist/lab/providers/qemu/virtual-time/gate.so',
-      'dist/lab/providers/vagrantfile/lib/base_box.rb',
+      'dist/lab/vagrantfile/lib/base_box.rb',
       'README.md',
       'LICENSE',
     ]);

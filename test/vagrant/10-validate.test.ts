@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { existsSync } from 'node:fs';
 import { stacks } from '../../lab/cli/registry.ts';
-import type { VagrantProvider } from '../../lab/providers/vagrantfile/request.ts';
+import type { VagrantProvider } from '../../lab/vagrantfile/request.ts';
 import { vagrantfile } from '../../Vagrantfile.ts';
 import {
   everythingRequest,
@@ -9,7 +9,7 @@ import {
   stackRequest,
   vagrantProviders,
 } from '../fixtures/vagrant-labs.ts';
-import { hostile } from '../unit/providers/vagrantfile/hostile.ts';
+import { hostile } from '../unit/vagrantfile/hostile.ts';
 import { inVagrantFolder } from './vagrant.ts';
 
 interface File {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { StandaloneCluster } from '../../lab/providers/vagrantfile/standalone.ts';
+import type { StandaloneCluster } from '../../lab/vagrantfile/standalone.ts';
 import { heartbeatSarge } from '../../provisioners/heartbeat-sarge.ts';
 import { standaloneFiles } from '../fixtures/vagrant-labs.ts';
 import { inVagrantFolder } from './vagrant.ts';

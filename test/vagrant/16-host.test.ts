@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inFolder } from '../unit/cli/run-lab.ts';
 
-const host = fileURLToPath(new URL('../../lab/providers/vagrantfile/lib/host.rb', import.meta.url));
+const host = fileURLToPath(new URL('../../lab/vagrantfile/lib/host.rb', import.meta.url));
 
 /** Returns the value of a Ruby expression with Lab::Host. */
 async function ask(expression: string, env: NodeJS.ProcessEnv): Promise<unknown> {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { execa } from 'execa';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fixedFile } from '../../lab/providers/vagrantfile/ruby-files.ts';
+import { fixedFile } from '../../lab/vagrantfile/ruby-files.ts';
 import { withPrograms } from '../unit/providers/vagrant/fake-programs.ts';
 
 describe('fence.rb of a standalone cluster', () => {

@@ -7,7 +7,7 @@ import { stackNamed } from '../../lab/cli/registry.ts';
 import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
 import { kernelArguments } from '../../lab/providers/qemu/arguments.ts';
 import { ensureImage } from '../../lab/providers/qemu/image.ts';
-import { rubyString } from '../../lab/providers/vagrantfile/ruby.ts';
+import { rubyString } from '../../lab/vagrantfile/ruby.ts';
 import { addPackedBox } from '../../lab/providers/vagrant/source-box.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';
 import { guestProgram, perlCommand } from '../../lab/util/programs/guest-program.ts';

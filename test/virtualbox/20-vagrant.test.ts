@@ -9,7 +9,7 @@ import { machineId } from '../../lab/providers/vagrant/state.ts';
 import { installedHypervisor, virtualboxProvider } from '../../lab/providers/virtualbox.ts';
 import { VBoxManageRefusal } from '../../lab/providers/virtualbox/refusal.ts';
 import { parseMachineReadable } from '../../lab/providers/virtualbox/machine-info.ts';
-import { machineName } from '../../lab/providers/vagrantfile/names.ts';
+import { machineName } from '../../lab/vagrantfile/names.ts';
 import { failureOf } from '../fakes/failure.ts';
 import {
   allMachines,

@@ -6,14 +6,14 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { sourceVariables, type PackageSource } from '../../machines/platforms/package-source.ts';
 import { defaultBox, publicBox, type Platform } from '../../machines/platforms/platform.ts';
 import { providerCapabilities } from '../../provider.ts';
-import type { VagrantProvider, VagrantfileRequest } from '../../providers/vagrantfile/request.ts';
+import type { VagrantProvider, VagrantfileRequest } from '../../vagrantfile/request.ts';
 import { configFile, readConfig } from '../labs/config.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { oneStack, withStackArgument, choiceOf } from '../options.ts';
 import { printResult } from '../output.ts';
 import { checkedName } from '../labs/lab-name.ts';
 import { planRequest, type PlanRequest } from '../labs/request.ts';
-import { standaloneFolder, type StandaloneCluster } from '../../providers/vagrantfile/standalone.ts';
+import { standaloneFolder, type StandaloneCluster } from '../../vagrantfile/standalone.ts';
 import { writeOut, type OutFile } from '../write-out.ts';
 
 const vagrantProviders: readonly VagrantProvider[] = ['virtualbox', 'libvirt'];

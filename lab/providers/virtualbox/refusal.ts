@@ -54,7 +54,7 @@ const knownErrors: readonly { pattern: RegExp; what: Refused; hint: string }[] =
     hint: 'run lab up to create the cluster again',
   },
   {
-    // The client end of a serial line (lab/providers/vagrantfile/virtualbox.ts).
+    // The client end of a serial line (lab/vagrantfile/virtualbox.ts).
     pattern: /NamedPipe#\d+ failed to connect/,
     what: 'did not start',
     hint: 'start the machine at the other end of its serial line first, or run lab up',

@@ -3,7 +3,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { machineName } from '../../../lab/providers/vagrantfile/names.ts';
+import { machineName } from '../../../lab/vagrantfile/names.ts';
 import type { Box } from '../../../lab/machines/platforms/box.ts';
 import { debian12 } from '../../../lab/machines/platforms/debian-12.ts';
 import type { Progress } from '../../../lab/util/progress.ts';

@@ -1,10 +1,10 @@
 import { posix, win32 } from 'node:path';
-import { UsageError } from '../../util/errors.ts';
-import { addressOf, prefixOf, type Nic, type Node, type Topology } from '../../machines/topology.ts';
+import { UsageError } from '../util/errors.ts';
+import { addressOf, prefixOf, type Nic, type Node, type Topology } from '../machines/topology.ts';
 import { safeName } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyString } from './ruby.ts';
-import { ipv4Text } from '../../machines/fabric/frame.ts';
+import { ipv4Text } from '../machines/fabric/frame.ts';
 
 /**
  * Ruby expressions for the settings that users choose when Vagrant runs. Only a standalone Vagrantfile has

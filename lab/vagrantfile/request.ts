@@ -1,6 +1,6 @@
-import type { Box } from '../../machines/platforms/box.ts';
-import type { Platform } from '../../machines/platforms/platform.ts';
-import type { Topology } from '../../machines/topology.ts';
+import type { Box } from '../machines/platforms/box.ts';
+import type { Platform } from '../machines/platforms/platform.ts';
+import type { Topology } from '../machines/topology.ts';
 
 export type VagrantProvider = 'virtualbox' | 'libvirt';
 

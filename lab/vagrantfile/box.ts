@@ -1,4 +1,4 @@
-import { baseBox } from '../../machines/platforms/platform.ts';
+import { baseBox } from '../machines/platforms/platform.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { hashComment, rubyString } from './ruby.ts';
 

@@ -1,4 +1,4 @@
-import type { Plan, PlanStep } from '../../../stack/plans/plan.ts';
+import type { Plan, PlanStep } from '../../stack/plans/plan.ts';
 
 /**
  * Steps that all machines can do at the same time, each at its own pace. The next stage begins when all have

@@ -1,4 +1,4 @@
-import type { Platform } from '../../machines/platforms/platform.ts';
+import type { Platform } from '../machines/platforms/platform.ts';
 import { indented, hashComment, rubyString, rubyStrings } from './ruby.ts';
 
 /**

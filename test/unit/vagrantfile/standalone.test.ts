@@ -2,17 +2,17 @@ import { expect } from 'chai';
 import { execFileSync } from 'node:child_process';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { stackNamed, stacks } from '../../../../lab/cli/registry.ts';
-import { nodeNamed } from '../../../../lab/machines/topology.ts';
-import { withRealDisks } from '../../../../lab/providers/vagrantfile/standalone/disks.ts';
-import { resolveSettings } from '../../../../lab/stack/settings.ts';
-import type { Plan, PlanStep } from '../../../../lab/stack/plans/plan.ts';
-import { scriptsOf } from '../../../../lab/providers/vagrantfile/standalone/scripts.ts';
-import { stagesOf } from '../../../../lab/providers/vagrantfile/standalone/stages.ts';
-import { file, run, wait } from '../../../../provisioners/parts/guest/steps.ts';
-import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
-import { standaloneFiles, vagrantProviders } from '../../../fixtures/vagrant-labs.ts';
-import { inFolder } from '../../cli/run-lab.ts';
+import { stackNamed, stacks } from '../../../lab/cli/registry.ts';
+import { nodeNamed } from '../../../lab/machines/topology.ts';
+import { withRealDisks } from '../../../lab/vagrantfile/standalone/disks.ts';
+import { resolveSettings } from '../../../lab/stack/settings.ts';
+import type { Plan, PlanStep } from '../../../lab/stack/plans/plan.ts';
+import { scriptsOf } from '../../../lab/vagrantfile/standalone/scripts.ts';
+import { stagesOf } from '../../../lab/vagrantfile/standalone/stages.ts';
+import { file, run, wait } from '../../../provisioners/parts/guest/steps.ts';
+import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
+import { standaloneFiles, vagrantProviders } from '../../fixtures/vagrant-labs.ts';
+import { inFolder } from '../cli/run-lab.ts';
 import { hostile } from './hostile.ts';
 
 const servers = ['nfs01', 'nfs02'];
@@ -43,7 +43,7 @@ describe('install_packages of a standalone cluster', () => {
   const policies = (before: string) =>
     inFolder(async (cwd) => {
       const helpers = await readFile(
-        new URL('../../../../lab/providers/vagrantfile/standalone/helpers.sh', import.meta.url),
+        new URL('../../../lab/vagrantfile/standalone/helpers.sh', import.meta.url),
         'utf8',
       );
       const input = [

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Node, Topology } from '../../machines/topology.ts';
+import type { Node, Topology } from '../machines/topology.ts';
 
 /** What the hypervisor calls a node's machine: the name of a libvirt domain or of a VirtualBox machine. */
 export function machineName(lab: string, node: string): string {

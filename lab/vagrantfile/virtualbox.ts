@@ -1,4 +1,4 @@
-import type { Node } from '../../machines/topology.ts';
+import type { Node } from '../machines/topology.ts';
 import { serialConsole, nicsInOrder, nodeCpusAndRam, commonCpusAndRam, type Dialect } from './machine.ts';
 import { block, hashComment, rubyString } from './ruby.ts';
 import { machineName, networkName, portOf, safeName, serialCableEnd } from './names.ts';

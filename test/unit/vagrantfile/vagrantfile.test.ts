@@ -1,25 +1,25 @@
 import { expect } from 'chai';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { UsageError } from '../../../../lab/util/errors.ts';
-import type { Topology } from '../../../../lab/machines/topology.ts';
-import { machineName } from '../../../../lab/providers/vagrantfile/names.ts';
-import type { VagrantfileRequest } from '../../../../lab/providers/vagrantfile/request.ts';
-import { vagrantFolder } from '../../../../Vagrantfile.ts';
+import { UsageError } from '../../../lab/util/errors.ts';
+import type { Topology } from '../../../lab/machines/topology.ts';
+import { machineName } from '../../../lab/vagrantfile/names.ts';
+import type { VagrantfileRequest } from '../../../lab/vagrantfile/request.ts';
+import { vagrantFolder } from '../../../Vagrantfile.ts';
 import {
   everythingRequest,
   goldenRequests,
   standaloneFiles,
   vagrantProviders,
-} from '../../../fixtures/vagrant-labs.ts';
+} from '../../fixtures/vagrant-labs.ts';
 import { hostile } from './hostile.ts';
 import { readRuby } from './read-ruby.ts';
-import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
+import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 
 /** Without the Ruby files beside it, which are the same for every request. */
 const vagrantfile = (request: VagrantfileRequest) => vagrantFolder(request)[0]?.text ?? '';
 
-const golden = fileURLToPath(new URL('../../../golden/vagrantfiles/', import.meta.url));
+const golden = fileURLToPath(new URL('../../golden/vagrantfiles/', import.meta.url));
 
 describe('the golden Vagrantfiles', () => {
   for (const { file, request } of goldenRequests())

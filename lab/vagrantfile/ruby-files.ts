@@ -1,5 +1,5 @@
-import { fenceDevice } from '../../machines/fabric/fencing.ts';
-import { guestProgram } from '../../util/programs/guest-program.ts';
+import { fenceDevice } from '../machines/fabric/fencing.ts';
+import { guestProgram } from '../util/programs/guest-program.ts';
 import { indented, rubyString, rubyText } from './ruby.ts';
 
 /** The Vagrantfile, or a file beside it. */

@@ -1,6 +1,6 @@
-import { addressOf, addressesOf, clientsOf, serversOf, type Topology } from '../../../machines/topology.ts';
-import type { Plan } from '../../../stack/plans/plan.ts';
-import { UsageError, inQuotes } from '../../../util/errors.ts';
+import { addressOf, addressesOf, clientsOf, serversOf, type Topology } from '../../machines/topology.ts';
+import type { Plan } from '../../stack/plans/plan.ts';
+import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { VagrantfileRequest } from '../request.ts';
 
 /**

@@ -9,7 +9,7 @@ export interface RubyReading {
 
 /**
  * Reads Ruby that uses double-quoted literals, `<<~'LABEL'` here-documents and comments and no other quoting;
- * an independent reading of what lab/providers/vagrantfile/ruby.ts writes.
+ * an independent reading of what lab/vagrantfile/ruby.ts writes.
  * @throws Error for a literal in which code could run, or that does not end on its line
  */
 export function readRuby(source: string): RubyReading {

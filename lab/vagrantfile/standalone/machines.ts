@@ -1,11 +1,4 @@
-import {
-  addressOf,
-  clientsOf,
-  prefixOf,
-  serversOf,
-  type Nic,
-  type Node,
-} from '../../../machines/topology.ts';
+import { addressOf, clientsOf, prefixOf, serversOf, type Nic, type Node } from '../../machines/topology.ts';
 import { dialects } from '../dialects.ts';
 import { block, rubyString } from '../ruby.ts';
 import { netmaskOf, nicsInOrder } from '../machine.ts';

@@ -1,9 +1,9 @@
-import { fenceDevice } from '../../machines/fabric/fencing.ts';
-import { addressOf, clientsOf, serversOf, type Node } from '../../machines/topology.ts';
-import type { Plan } from '../../stack/plans/plan.ts';
-import { baseBox } from '../../machines/platforms/platform.ts';
-import type { Secrets } from '../../stack.ts';
-import type { FaultTargets } from '../../stack/fault-targets.ts';
+import { fenceDevice } from '../machines/fabric/fencing.ts';
+import { addressOf, clientsOf, serversOf, type Node } from '../machines/topology.ts';
+import type { Plan } from '../stack/plans/plan.ts';
+import { baseBox } from '../machines/platforms/platform.ts';
+import type { Secrets } from '../stack.ts';
+import type { FaultTargets } from '../stack/fault-targets.ts';
 import { baseBoxLines, boxSource, defaultBootTimeoutSeconds } from './box.ts';
 import { dialects } from './dialects.ts';
 import { block, indented, hashComment, rubyString, rubyStrings } from './ruby.ts';
@@ -24,8 +24,8 @@ import { machineDefinitions } from './standalone/machines.ts';
 import { scriptsOf } from './standalone/scripts.ts';
 import { stagesOf, type Stage } from './standalone/stages.ts';
 import { variablesOf, withPlaceholders, type Variable } from './standalone/variables.ts';
-import { UsageError } from '../../util/errors.ts';
-import { shortHash } from '../../util/ids/short-hash.ts';
+import { UsageError } from '../util/errors.ts';
+import { shortHash } from '../util/ids/short-hash.ts';
 
 export interface StandaloneCluster {
   plan: (secrets: Secrets) => Plan;

@@ -1,5 +1,5 @@
-import type { Disk, Node } from '../../machines/topology.ts';
-import { reconnectEachSecond } from '../../machines/host/qemu-versions.ts';
+import type { Disk, Node } from '../machines/topology.ts';
+import { reconnectEachSecond } from '../machines/host/qemu-versions.ts';
 import { serialConsole, nodeCpusAndRam, commonCpusAndRam, type Dialect } from './machine.ts';
 import { block, indented, hashComment, rubyString } from './ruby.ts';
 import { machineName, safeName, serialCableEnd } from './names.ts';

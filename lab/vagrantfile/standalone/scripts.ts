@@ -1,6 +1,6 @@
-import type { FileStep, Plan, PlanStep } from '../../../stack/plans/plan.ts';
-import { guestProgram } from '../../../util/programs/guest-program.ts';
-import { shellQuote } from '../../../util/programs/shell-quote.ts';
+import type { FileStep, Plan, PlanStep } from '../../stack/plans/plan.ts';
+import { guestProgram } from '../../util/programs/guest-program.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { hashComment } from '../ruby.ts';
 import type { Stage } from './stages.ts';
 

@@ -1,6 +1,6 @@
-import type { Disk, Topology } from '../../../machines/topology.ts';
-import type { Plan, PlanStep } from '../../../stack/plans/plan.ts';
-import { UsageError } from '../../../util/errors.ts';
+import type { Disk, Topology } from '../../machines/topology.ts';
+import type { Plan, PlanStep } from '../../stack/plans/plan.ts';
+import { UsageError } from '../../util/errors.ts';
 import { rubyString } from '../ruby.ts';
 
 /** A file on each server that the plan attaches as a loop device. */

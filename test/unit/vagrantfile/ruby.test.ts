@@ -1,10 +1,5 @@
 import { expect } from 'chai';
-import {
-  hashComment,
-  rubyString,
-  rubyStrings,
-  rubyText,
-} from '../../../../lab/providers/vagrantfile/ruby.ts';
+import { hashComment, rubyString, rubyStrings, rubyText } from '../../../lab/vagrantfile/ruby.ts';
 import { hostile } from './hostile.ts';
 import { readRuby } from './read-ruby.ts';
 

@@ -1,6 +1,6 @@
-import { fenceDevice } from '../../../machines/fabric/fencing.ts';
-import type { FileStep, Plan, PlanSection, PlanStep, RunStep } from '../../../stack/plans/plan.ts';
-import type { FaultTargets } from '../../../stack/fault-targets.ts';
+import { fenceDevice } from '../../machines/fabric/fencing.ts';
+import type { FileStep, Plan, PlanSection, PlanStep, RunStep } from '../../stack/plans/plan.ts';
+import type { FaultTargets } from '../../stack/fault-targets.ts';
 import type { Stage } from './stages.ts';
 
 const mountUnit = 'cluster-mount.service';
