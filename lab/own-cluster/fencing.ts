@@ -1,6 +1,7 @@
 import type { Configuration, Resource } from './cluster.ts';
 import { propertyOf } from './formats/cib-pairs.ts';
 import { sectionsOf } from './formats/corosync.ts';
+import { corosyncOf } from './nodes.ts';
 import { locationsOf, metaOf, resourcesOf } from './resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
 import { hasPlaceholder } from './input/placeholders.ts';
@@ -78,9 +79,10 @@ export function sbdOf(configuration: Configuration): Sbd | undefined {
 }
 
 /** The quorum device of Corosync. Times are in milliseconds, with the defaults of corosync-qdevice(8). */
-export function quorumDeviceOf({
-  corosync,
-}: Configuration): { at: Place; host: Option | undefined; syncMs: number } | undefined {
+export function quorumDeviceOf(
+  configuration: Configuration,
+): { at: Place; host: Option | undefined; syncMs: number } | undefined {
+  const corosync = corosyncOf(configuration);
   const [device] = sectionsOf(corosync, 'quorum.device');
   if (device === undefined) return undefined;
   return {

@@ -16,6 +16,7 @@ import { joinDrbdFiles } from './formats/drbd-includes.ts';
 import { readDrbd, type Drbd } from './formats/drbd.ts';
 import { readHaCf, readHaresources } from './formats/heartbeat.ts';
 import { readExports, readNfsConf } from './formats/nfs.ts';
+import { unappliedQuorumCommands } from './formats/pcs-corosync.ts';
 import { readPcsScript } from './formats/pcs.ts';
 import type { Collected } from './input/collect.ts';
 import { intendedNameOf, pacemakerKinds, type Kind } from './input/file-kinds.ts';
@@ -235,6 +236,9 @@ async function readConfiguration(
     }
     plain.corosync = undefined;
   }
+  report.unchecked.push(
+    ...unappliedQuorumCommands(cib?.quorumCommands ?? [], plain.corosync, cib?.impliedCorosync),
+  );
   const configuration = { folder, sources: given.filter((each) => !unused.has(each)), ...plain, cib, drbd };
   if (cib !== undefined && isOlderThan(configuration, 'Pacemaker', '3.0.2')) {
     for (const { name, at } of cib.properties)

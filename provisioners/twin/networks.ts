@@ -3,6 +3,7 @@ import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import { quorumDeviceOf } from '../../lab/own-cluster/fencing.ts';
 import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
 import { wordsOf } from '../../lab/own-cluster/formats/heartbeat.ts';
+import { corosyncOf } from '../../lab/own-cluster/nodes.ts';
 import { resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';
 import type { Option } from '../../lab/own-cluster/source.ts';
 import { hasSharedData, hasStorageHelper, helpersOf, keepsNoData, type Helper } from './helpers.ts';
@@ -169,7 +170,7 @@ function pingTargets({ configuration }: Input): Option[] {
       each.name === 'ping_group' ? { ...each, value: each.value.replace(/^\S+ /, '') } : each,
     ),
   ];
-  const heuristics = sectionsOf(configuration.corosync, 'quorum.device.heuristics')
+  const heuristics = sectionsOf(corosyncOf(configuration), 'quorum.device.heuristics')
     .flatMap(({ options }) => options)
     .flatMap((option) => {
       const host = /\bping\b.* (\w[\w.-]*)"?$/.exec(option.value)?.[1];

@@ -3,6 +3,7 @@ import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { isSbdDevice, quorumDeviceOf, sbdOf, defaultWatchdogSeconds } from '../../lab/own-cluster/fencing.ts';
 import { managerOf, resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
+import { corosyncOf } from '../../lab/own-cluster/nodes.ts';
 import { isOlderThan } from '../../lab/own-cluster/versions.ts';
 import type { SettingValue } from '../../lab/stack/plans/plan.ts';
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
@@ -103,8 +104,8 @@ function seconds(name: string, description: string, fallback: number, option?: O
 }
 
 /** Returns the options of corosync.conf whose names match, with the section prefix removed. */
-function corosyncOptions({ corosync }: Configuration, names: RegExp): Option[] {
-  return (corosync?.options ?? [])
+function corosyncOptions(configuration: Configuration, names: RegExp): Option[] {
+  return (corosyncOf(configuration)?.options ?? [])
     .filter(({ name }) => names.test(name))
     .map((each) => ({ ...each, name: each.name.replace(/.*\./, '') }));
 }

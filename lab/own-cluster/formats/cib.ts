@@ -18,7 +18,7 @@ import { askAgents, type AgentAnswers } from './cib-agents.ts';
 import { pairsOf } from './cib-pairs.ts';
 import { cibPlaces, type CibPlaces } from './cib-places.ts';
 import type { Corosync } from './corosync.ts';
-import { corosyncAfter } from './pcs-setup.ts';
+import { corosyncAfter, type PcsCommand } from './pcs-corosync.ts';
 import { readPcsScript } from './pcs.ts';
 import { count } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
@@ -40,6 +40,8 @@ export interface Cib extends AgentAnswers {
    * What `pcs cluster setup` writes to corosync.conf; undefined without that command, or if it is unknown.
    */
   impliedCorosync: Corosync | undefined;
+  /** The commands of pcs that change the quorum options or the quorum device. */
+  quorumCommands: PcsCommand[];
   properties: Option[];
   /** The meta attributes in rsc_defaults. */
   defaults: Option[];
@@ -82,6 +84,11 @@ const Answer = z.union([
   }),
 ]);
 
+/** Matches the errors with which pcs and crmsh refuse a reference to something that they do not know. */
+const missingObject = /\bdo(?:es)? not exist|unable to find|\bnot found|is not a valid resource/i;
+const needsUnreadPart =
+  'lab leaves this command out, because it refers to something that may be in a part that lab did not read';
+
 /** With more resources, pcs and the scheduler would take minutes. */
 const maxResources = 250;
 
@@ -100,8 +107,16 @@ export async function readCib(
   ensureNotTooLarge(input);
   const { configuration, verified, properties, refused } = await parse(input, tools);
   const skipped = skippedIn(input);
-  report.unread.push(...refused);
-  report.unchecked.push(...skipped, ...unpushedIn(scripts));
+  const isInSources = ({ at }: Line): boolean => sources.some(({ file }) => file === at.file);
+  const hasUnreadParts = skipped.length > 0 || report.unchecked.some(isInSources);
+  const mayNeedUnreadPart = ({ reason }: UnreadableError): boolean =>
+    hasUnreadParts && missingObject.test(reason);
+  report.unread.push(...refused.filter((each) => !mayNeedUnreadPart(each)));
+  report.unchecked.push(
+    ...skipped,
+    ...unpushedIn(scripts),
+    ...refused.filter(mayNeedUnreadPart).map(({ at }) => ({ text: needsUnreadPart, at })),
+  );
 
   const section = (tag: string): Element | undefined => childrenOf(configuration, tag)[0];
   const nodes = childrenOf(section('nodes'), 'node')
@@ -111,12 +126,14 @@ export async function readCib(
   const resources = resourcesIn(section('resources'), [], templates, places);
   const setup = scripts.findLast((script) => script.setup !== undefined)?.setup;
   const isSetupFinal = setup !== undefined && !scripts.some((script) => script.mayChangeCorosync);
+  const quorumCommands = scripts.flatMap((script) => script.quorumCommands);
   return {
     source,
     isPartial: refused.length + skipped.length > 0,
     configuration,
     nodes: setup?.nodes ?? nodes,
-    impliedCorosync: isSetupFinal ? corosyncAfter(setup) : undefined,
+    impliedCorosync: isSetupFinal ? corosyncAfter(setup, quorumCommands) : undefined,
+    quorumCommands,
     properties: pairsOf(section('crm_config'), 'cluster_property_set', places),
     defaults: pairsOf(section('rsc_defaults'), 'meta_attributes', places),
     operationDefaults: pairsOf(section('op_defaults'), 'meta_attributes', places),

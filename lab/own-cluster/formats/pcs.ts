@@ -6,6 +6,7 @@ import type { Line, Place, Source } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { withoutSecretsOfScript } from '../input/file-secrets.ts';
 import { isSecretName, secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
+import { quorumCommand, unreadOptionsOf, type PcsCommand } from './pcs-corosync.ts';
 import { readSetup, type PcsSetup } from './pcs-setup.ts';
 
 /**
@@ -14,11 +15,13 @@ import { readSetup, type PcsSetup } from './pcs-setup.ts';
  */
 export interface PcsScript {
   /** The commands that change the CIB, in the syntax of pcs 0.11. */
-  commands: { words: string[]; at: Place }[];
+  commands: PcsCommand[];
   /** The lines of the pcs commands that run, with their variables expanded. */
   lines: Line[];
   setup: PcsSetup | undefined;
-  /** True if a command other than that setup may change the nodes, links or votes. */
+  /** The commands that change the quorum options or the quorum device. */
+  quorumCommands: PcsCommand[];
+  /** True if any other command may change the nodes, links or votes. */
   mayChangeCorosync: boolean;
   /**
    * The pcs commands and Corosync options that lab does not evaluate, although they may affect the cluster.
@@ -32,7 +35,7 @@ export interface PcsScript {
 }
 
 const changesCib =
-  /^(?:(?:resource|stonith) (?:create|update|meta|clone|promotable|master|group|defaults|op|level|delete|enable|disable)|constraint (?:order|colocation|location)|property (?:set|unset)|node attribute) \S/;
+  /^(?:(?:resource|stonith) (?:create|update|meta|clone|promotable|master|group|defaults|op|level|delete|enable|disable|manage|unmanage)|constraint (?:order|colocation|location)|property (?:set|unset)|node attribute) \S/;
 const changesCorosync = /\b(?:quorum (?:device|update)|cluster (?:node|link|config)|stonith sbd)\b/;
 
 const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+|[@*])|`[^`]*`/g;
@@ -47,9 +50,8 @@ export function readPcsScript(source: Source): PcsScript {
     commands: [],
     lines: masked.flatMap((each) => expandedLines(each, file)),
     setup: undefined,
-    mayChangeCorosync: whole.commands.some(
-      (each) => each.runs !== 'never' && changesCorosync.test(textsOf(each.words).join(' ')),
-    ),
+    quorumCommands: [],
+    mayChangeCorosync: whole.commands.some(changesCorosyncUnseen),
     skipped: [],
     unpushed: new Map(),
     leftOut: leftOutOf(file, whole, new Set(running)),
@@ -58,6 +60,16 @@ export function readPcsScript(source: Source): PcsScript {
   for (const command of masked.filter(changesCluster))
     addCommand(command, { file, line: command.line }, script);
   return script;
+}
+
+/** Returns true for a command that may change corosync.conf, and that lab cannot apply. */
+function changesCorosyncUnseen(command: ShellCommand): boolean {
+  if (command.runs === 'never' || !changesCorosync.test(textsOf(command.words).join(' '))) return false;
+  const isApplied =
+    command.program === 'pcs' &&
+    actsOnCluster(command) &&
+    quorumCommand.test(pcsArgumentsOf(command).join(' '));
+  return !isApplied && changesCluster(command);
 }
 
 /** A variable or an argument may have carried a secret here, under a name that did not give it away. */
@@ -92,9 +104,9 @@ function addCommand(shellCommand: ShellCommand, at: Place, script: PcsScript): v
   const command = words.join(' ');
   if (command.startsWith('cluster setup')) {
     script.setup = readSetup(words.slice(2), at);
-    const { options } = script.setup;
-    if (options.length > 0) script.skipped.push({ text: options.join(' '), at });
-  } else if (changesCib.test(command)) {
+    script.skipped.push(...unreadOptionsOf(script.setup));
+  } else if (quorumCommand.test(command)) script.quorumCommands.push({ words, at });
+  else if (changesCib.test(command)) {
     const cibFile = argumentsOf(shellCommand).find((_, n, all) => all[n - 1] === '-f');
     if (cibFile !== undefined && !unpushed.has(cibFile)) unpushed.set(cibFile, at);
     script.commands.push({ words: inCurrentSyntax(words), at });

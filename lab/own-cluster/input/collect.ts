@@ -21,7 +21,7 @@ import {
 } from './file-kinds.ts';
 import { maskFor, withoutSecretsOfScript, type Mask } from './file-secrets.ts';
 import { filledIn, isTaskFile, scriptOfTasks, variablesOf, type Variables } from './ansible.ts';
-import { followSetupScripts, kindOfScript } from './script-gaps.ts';
+import { followSetupScripts, kindOfCommands, kindOfScript } from './script-gaps.ts';
 import { commandsInTranscript } from '../shell/transcript.ts';
 import { partsOf, type Part } from '../shell/written-files.ts';
 
@@ -194,7 +194,7 @@ function sourcesIn(file: string, written: string, { variables, referenced, mask 
   const maskWritten = withoutSecretsOfScript(text);
   return parts.flatMap((original: Part) => {
     const name = original.path ?? file;
-    const ownKind = kindOf(name, original.text) ?? kindOfScript(name, original.text);
+    const ownKind = kindOf(name, original.text) ?? (isTasks ? kindOfCommands : kindOfScript)(name, original.text);
     const isSession = original.path === undefined && ownKind === undefined;
     const part = isSession ? { text: commandsInTranscript(original.text) } : original;
     const kind =

@@ -65,6 +65,10 @@ const kindsByContent: readonly (readonly [RegExp, Kind])[] = [
 const neverConfiguration =
   /\/(?:authkeys?|debian\.cnf|readme[^/]*|shellfuncs|harc|messages|syslog|ha-log|ha-debug)$|\/rc\.d\/|\.(?:md|html|log|key|pem|deb|ts|raw|sig|bak|old|orig|example|dpkg-\w+|rpm\w*)$|~$|\/\.[^/]*$/;
 
+/** Matches the folders of other programs, whose files are often named after a package, e.g. drbd.conf. */
+const ofOtherProgram =
+  /\/(?:modules-load|modprobe|depmod|sysctl|tmpfiles|sysusers|logrotate|rsyslog|cron|sudoers|limits|dracut\.conf|ld\.so\.conf|[^/]+\.service)\.d\/[^/]+$|\/etc\/(?:init|dbus-1\/system\.d)\/[^/]+$/;
+
 /**
  * Matches a path that identifies a sosreport or crm report. Such a report has thousands of files, so only
  * known file names are used.
@@ -82,7 +86,8 @@ export const isNeverConfiguration = (file: string): boolean => neverConfiguratio
 
 export function kindByPath(file: string): Kind | undefined {
   const path = pathToMatch(file);
-  return neverConfiguration.test(path) ? undefined : kindsByPath.find(([pattern]) => pattern.test(path))?.[1];
+  if (neverConfiguration.test(path) || ofOtherProgram.test(path)) return undefined;
+  return kindsByPath.find(([pattern]) => pattern.test(path))?.[1];
 }
 
 /** The files that a daemon finds only under one name. */

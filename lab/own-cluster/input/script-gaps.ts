@@ -1,8 +1,7 @@
 import { basename } from 'node:path/posix';
 import { changesCluster } from '../shell/cluster-commands.ts';
 import { argumentsOf, textsOf, type ShellCommand } from '../shell/command.ts';
-import { uncertainChanges } from '../shell/left-out.ts';
-import { readScript } from '../shell/read-script.ts';
+import { scriptOf, uncertainChanges } from '../shell/left-out.ts';
 import { fileCallOf } from '../shell/wrappers.ts';
 import { writesOf, type FileChange } from '../shell/written-files.ts';
 import { firstLineOf, type Line, type Source } from '../source.ts';
@@ -23,8 +22,12 @@ const looksLikeScript = (file: string, text: string): boolean =>
 
 /** Returns `pcs` or `crmsh` for a script with such commands in any position, e.g. after `then`. */
 export function kindOfScript(file: string, text: string): Kind | undefined {
-  if (!looksLikeScript(file, text) || !/\b(?:pcs|crm)\b/.test(text)) return undefined;
-  const lines = readScript(text)
+  return looksLikeScript(file, text) ? kindOfCommands(file, text) : undefined;
+}
+
+export function kindOfCommands(file: string, text: string): Kind | undefined {
+  if (!/\b(?:pcs|crm)\b/.test(text)) return undefined;
+  const lines = scriptOf({ text })
     .commands.filter(changesCluster)
     .flatMap((each) => [[each.program, ...argumentsOf(each)].join(' '), ...textsOf(each.input?.lines ?? [])]);
   const kind = kindOf(file, lines.join('\n'));
@@ -51,7 +54,7 @@ export function followSetupScripts(
       const tasks = 'These are Ansible tasks. Their conditions, loops and modules were not evaluated';
       unchecked.push({ text: tasks, at: firstLineOf(file) });
     } else if (isRead || looksLikeScript(file, text) || (own.length > 0 && /^\s*(?:sudo )?crm /m.test(text)))
-      scripts.push({ file, commands: readScript(text).commands, sources: own });
+      scripts.push({ file, commands: scriptOf({ text }).commands, sources: own });
   }
   for (const script of scripts)
     unchecked.push(...ownGapsOf(script, suppliedNames), ...callsOfOtherFunctions(script, scripts));

@@ -3,6 +3,7 @@ import type { Line, Source } from '../source.ts';
 import { changesCluster } from './cluster-commands.ts';
 import type { ShellCommand } from './command.ts';
 import { readScript, type Script } from './read-script.ts';
+import { withoutUndone } from './undone.ts';
 
 /** The parts of a setup script that do not count for the configuration. */
 export interface LeftOut {
@@ -12,8 +13,11 @@ export interface LeftOut {
   skipped: Line[];
 }
 
-export const scriptOf = ({ text, mayNotRun }: Pick<Source, 'text' | 'mayNotRun'>): Script =>
-  readScript(text, mayNotRun === true ? 'maybe' : 'always');
+/** Returns the commands of a setup script, without those that it takes back. */
+export function scriptOf({ text, mayNotRun }: Pick<Source, 'text' | 'mayNotRun'>): Script {
+  const { commands, gaps } = readScript(text, mayNotRun === true ? 'maybe' : 'always');
+  return { commands: withoutUndone(commands), gaps };
+}
 
 /** Returns true if a command surely runs here, and works on the cluster's own CIB. */
 export function actsOnCluster({ runs, isRemote, environment }: ShellCommand): boolean {

@@ -1,4 +1,5 @@
 import { quorumDeviceOf } from '../../../lab/own-cluster/fencing.ts';
+import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
 import {
   isOn,
   optionOf,
@@ -13,6 +14,7 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
 import { corosyncSections } from '../additions.ts';
 import type { Layout } from '../layout.ts';
+import { quorumByPcs } from './quorum-by-pcs.ts';
 import { entryName, type Server } from '../servers.ts';
 import { serverSettings } from '../tunables.ts';
 import { tunedText } from '../tuned-files.ts';
@@ -59,7 +61,11 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, cluste
   const settings = serverSettings(configuration, clusterSettings);
   const [source] = sourcesOf(configuration, 'corosync');
   const obstacle = whyUnusable(layout);
-  if (source === undefined) return generatedConf(layout, settings, { obstacle, hasOwnFile: false });
+  if (source === undefined) {
+    const byPcs = quorumByPcs(configuration, settings);
+    const userQuorum = byPcs && withQuorumDevice({ ...layout, configuration }, byPcs, settings);
+    return generatedConf(layout, settings, { obstacle, hasOwnFile: false, userQuorum });
+  }
   const options = configuration.corosync?.options;
   const hasToken = optionOf(options, 'totem.token') !== undefined;
   if (!hasToken && versionOf(configuration, 'Corosync') === undefined)
@@ -134,7 +140,7 @@ function reportUnusedOptions({ configuration, addCaveat }: Layout, generated: st
     // --set may have changed a number.
     return generated.includes(/^\d+$/.test(value) ? ` ${key}: ` : ` ${key}: ${value}\n`);
   };
-  const unused = (configuration.corosync?.options ?? []).filter((option) => !isKept(option));
+  const unused = (corosyncOf(configuration)?.options ?? []).filter((option) => !isKept(option));
   if (unused[0] === undefined) return;
   const names = [...new Set(unused.map(({ name }) => name))];
   addCaveat(unused[0].at, `The generated corosync.conf does not have your ${names.join(', ')}.`);
@@ -150,7 +156,7 @@ function withQuorumDevice({ configuration, addCaveat }: Layout, text: string, se
   addCaveat(device.at, 'corosync-qnetd runs on a machine of the twin, without TLS.');
   const added = Object.entries(quorumDeviceDefaults).flatMap(([name, otherwise]) => {
     const value = numberSetting(settings, `qdevice.${name}`);
-    return value === otherwise || optionOf(configuration.corosync?.options, `quorum.device.${name}`)
+    return value === otherwise || optionOf(corosyncOf(configuration)?.options, `quorum.device.${name}`)
       ? []
       : `\n        ${name}: ${value}`;
   });

@@ -24,6 +24,7 @@ import { ignoredSettingProblems } from './ignored-settings.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { metaSetting, preferenceOf, stickinessOf } from './preference.ts';
 import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
+import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
 import { quorumDeviceOf, sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import type { HealthCheck } from '../../model/cluster-model.ts';
 import { checkThat } from '../../parts/guest/conditions.ts';
@@ -143,7 +144,7 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
   const { nodes, servers, configuration, storage, networks } = layout;
   const quorumHelpers = networks.helpers.filter(({ job }) => job === 'quorum').map(({ name }) => name);
   const dataServers = storage.dataServers.map(({ node }) => node);
-  const options = configuration.corosync?.options;
+  const options = corosyncOf(configuration)?.options;
   const units = `${quorumHelpers.length === 0 ? '' : 'corosync-qdevice.service '}pacemaker.service`;
   return [
     ...fenceAgentSteps(nodes),
