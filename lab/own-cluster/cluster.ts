@@ -61,4 +61,12 @@ export interface Resource {
   /** The group and the clone that contain it, the innermost first. */
   parents: Parent[];
   at: Place;
+  /** What the user's own script, agent or unit does at a start. Absent if it is not among the files. */
+  ownScript?: {
+    file: string;
+    /** What it promotes and mounts, as resources of the agents that would do the same. */
+    storage: Resource[];
+    /** Where lab cannot tell that. */
+    unchecked: (Line & { remedy: string })[];
+  };
 }

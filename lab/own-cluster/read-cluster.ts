@@ -27,6 +27,7 @@ import { UnreadableError, nameOf, firstLineOf, unreadable, type Line, type Sourc
 import type { Tools } from './tools/sandbox.ts';
 import { isOlderThan } from './versions.ts';
 import { readKeepalived } from './formats/keepalived.ts';
+import { followResourceScripts } from './formats/resource-scripts.ts';
 import { readSbd } from './formats/sbd.ts';
 
 type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
@@ -246,5 +247,6 @@ async function readConfiguration(
         skipped.push({ text: `Pacemaker ignores ${name} before release 3.0.2`, at });
     cib.properties = cib.properties.filter(({ name }) => !oldNameByNewName.has(name));
   }
+  followResourceScripts(configuration);
   return configuration;
 }

@@ -4,7 +4,9 @@ import { startsPacemaker, type ResourceLine } from './formats/heartbeat.ts';
 import type { Export } from './formats/nfs.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from './source.ts';
 import type { Parent } from './formats/cib.ts';
-import { descendantsOf, type Element } from './tools/element.ts';
+import { groupBy } from '../util/group-by.ts';
+import { memoised } from '../util/memoised.ts';
+import { attribute, descendantsOf, type Element } from './tools/element.ts';
 import type { DrbdResource } from './formats/drbd.ts';
 
 /** The kinds of resources, each with a pattern for the name of its agent, init script or systemd unit. */
@@ -71,6 +73,24 @@ export function resourcesOf(configuration: Configuration, ...wanted: ResourceKin
   const all =
     configuration.cib?.resources ?? resourceLinesOf(configuration).flatMap(({ resources }) => resources);
   return all.filter((resource) => wanted.length === 0 || wanted.includes(kindOf(resource)));
+}
+
+/** Returns what the user's own script for a resource promotes or mounts. */
+export function scriptedBy({ ownScript }: Resource, kind: 'drbd' | 'filesystem'): Resource[] {
+  return ownScript?.storage.filter((each) => kindOf(each) === kind) ?? [];
+}
+
+/** Returns the Filesystem resources, and the mounts in the user's own scripts. */
+export function allMountsOf(configuration: Configuration): Resource[] {
+  return resourcesOf(configuration).flatMap((each) =>
+    kindOf(each) === 'filesystem' ? each : scriptedBy(each, 'filesystem'),
+  );
+}
+
+/** Returns the resource whose script does this, or else the resource itself. */
+export function ownerOf(configuration: Configuration, part: Resource): Resource {
+  if (!part.agent.startsWith('script:')) return part;
+  return resourcesOf(configuration).find(({ ownScript }) => ownScript?.storage.includes(part)) ?? part;
 }
 
 /** Returns a parameter of each resource of this kind that sets it, under any of these names. */
@@ -246,6 +266,19 @@ export function outermostOf(resource: Resource): Resource | Parent {
 export function locationsOf({ cib }: Configuration): Element[] {
   return descendantsOf(cib?.configuration, 'rsc_location');
 }
+
+/** Returns the location constraints that name each resource, or its group or clone. */
+export const locationsByResource = memoised(
+  (configuration: Configuration): ReadonlyMap<Resource, Element[]> => {
+    const byId = groupBy(locationsOf(configuration), (each) => attribute(each, 'rsc'));
+    return new Map(
+      resourcesOf(configuration).map((each) => [
+        each,
+        [each, ...each.parents].flatMap(({ id }) => byId.get(id) ?? []),
+      ]),
+    );
+  },
+);
 
 /** Returns the DRBD resource that the cluster manager's resource `disk` promotes. */
 export function drbdResourceOf({ drbd }: Configuration, disk: Resource): DrbdResource | undefined {

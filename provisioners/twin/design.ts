@@ -26,6 +26,7 @@ import { layoutOf, layoutFor, type Layout } from './layout.ts';
 import { topologyOf, clientsOf } from './machines.ts';
 import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
+import { ensureStorageScriptsRun, withoutUnusedDrbd } from './storage-scripts.ts';
 import { systems, type System } from './system.ts';
 import { reportUnusedOptions } from './unused-options.ts';
 import { keepsNoData } from './helpers.ts';
@@ -45,7 +46,8 @@ export interface Design extends Layout {
  * Derives a twin from the user's files.
  * @throws NoTwinError if they lack something, or use an unsupported feature
  */
-export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Input['addCaveat']): Design {
+export function designOf(whole: OwnCluster, options: TwinOptions, addCaveat: Input['addCaveat']): Design {
+  const given = withoutUnusedDrbd(whole, addCaveat);
   // Refuse files with an unfilled template value, or with an error that keeps the cluster from starting.
   const obstacle = audit(given).find((each) => each.id === 'placeholder' || keepsFromStarting(each));
   if (obstacle !== undefined)
@@ -76,6 +78,7 @@ export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Inp
     );
   const base = { configuration, options, mainFile, addCaveat, knownServices: twinServices };
   const input = { ...base, system: systemFor(base) };
+  ensureStorageScriptsRun(input);
   addSystemCaveats(input);
   const layout = layoutOf(cluster, input);
   reportUnusedOptions(layout, given.configurations[0]);

@@ -1,13 +1,20 @@
 import { isIPv4 } from 'node:net';
-import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/data/keeps-data.ts';
+import {
+  isUnknownStorage,
+  managesStorage,
+  selfReplicating,
+} from '../../lab/own-cluster/audit/data/keeps-data.ts';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { quorumDeviceOf, sbdOf } from '../../lab/own-cluster/fencing.ts';
-import { kindOf, resourcesOf, paramsOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import { usesDrbd } from '../../lab/own-cluster/audit/coverage.ts';
+import { deviceOf } from '../../lab/own-cluster/audit/data/devices.ts';
+import { allMountsOf, kindOf, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { optionOf } from '../../lab/own-cluster/source.ts';
 import { resolved } from './hosts-file.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { isWithin } from './ipv4.ts';
 import type { Network } from './networks.ts';
+import { lunsOf } from './services/iscsi-luns.ts';
 import type { Servers } from './servers.ts';
 
 /**
@@ -28,14 +35,14 @@ export interface Helper {
   routed?: string;
 }
 
-/** Returns whether the file systems are on shared disks, which is assumed if no file mentions DRBD. */
+/** Returns whether the file systems and LUNs are on shared disks, which is assumed if no file mentions DRBD. */
 export function hasSharedData(configuration: Configuration): boolean {
-  return (
-    configuration.drbd === undefined &&
-    resourcesOf(configuration, 'drbd').length === 0 &&
-    resourcesOf(configuration, 'filesystem').length > 0 &&
-    !paramsOf(configuration, 'filesystem', 'device').some(({ value }) => value.includes('drbd'))
-  );
+  if (configuration.drbd !== undefined || usesDrbd(configuration)) return false;
+  const devices = [
+    ...allMountsOf(configuration).map((each) => deviceOf(each) ?? ''),
+    ...lunsOf({ configuration }).map(({ path }) => path),
+  ];
+  return devices.length > 0 && !devices.some((device) => device.includes('drbd'));
 }
 
 /**
@@ -48,7 +55,7 @@ export function keepsNoData(configuration: Configuration): boolean {
   return (
     drbd === undefined &&
     resourcesOf(configuration).every(
-      (each) => disklessKinds.includes(kindOf(each)) && !isUnknownStorage(each),
+      (each) => disklessKinds.includes(kindOf(each)) && !isUnknownStorage(each) && !managesStorage(each),
     ) &&
     selfReplicating(configuration).length === 0 &&
     (keepalived?.scripts ?? []).every(({ at, source }) => source !== undefined || checks.includes(at))

@@ -58,6 +58,12 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
       ...diskSteps,
       run(nodes, 'Make the mount points', [
         `mkdir -p /mnt ${storage.mounts.map(({ directory }) => directory).join(' ')}`,
+        // The user's own script may name only the folder.
+        ...diskMounts
+          .filter(({ resource }) => resource.ownScript !== undefined)
+          .map(
+            ({ device, directory, type }) => `echo '${device} ${directory} ${type} noauto 0 0' >>/etc/fstab`,
+          ),
       ]),
       ...(isShared ? [] : drbdSteps(layout, settings)),
       run(

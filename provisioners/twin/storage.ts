@@ -1,13 +1,22 @@
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
-import { isBelow, minorOf, movingWith, resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';
+import {
+  allMountsOf,
+  ownerOf,
+  scriptedBy,
+  isBelow,
+  minorOf,
+  movingWith,
+  resourcesOf,
+  paramsOf,
+} from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { hasSharedData, keepsNoData } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import type { Networks } from './networks.ts';
 import { fileSystemTypes } from './real-agents.ts';
 import type { Server, Servers } from './servers.ts';
-import { lunsOf } from './services/iscsi.ts';
+import { lunsOf } from './services/iscsi-luns.ts';
 
 export interface Storage {
   /** The servers with access to the data: the two with a DRBD replica, or all servers if there is no DRBD. */
@@ -21,7 +30,7 @@ export interface Storage {
   added: DrbdResource[];
   /** Each device that a file system or a LUN is on. */
   devices: Device[];
-  /** The Filesystem resources. The type `none` marks a bind mount, whose `device` is a folder. */
+  /** The mounts, each with the resource that makes it. The type `none` marks a bind mount, whose `device` is a folder. */
   mounts: { resource: Resource; device: string; directory: string; type: string }[];
 }
 
@@ -140,13 +149,15 @@ export function storageOf(
 
 export function drbdNames(resources: readonly Resource[]): string[] {
   return resources
+    .flatMap((each) => [each, ...scriptedBy(each, 'drbd')])
     .flatMap(({ params }) => valueOf(params, 'drbd_resource') ?? [])
     .filter((name) => name !== 'all');
 }
 
 function mountsOf({ configuration, addCaveat }: Input): Storage['mounts'] {
-  return resourcesOf(configuration, 'filesystem').map((resource) => {
-    const { params, at } = resource;
+  return allMountsOf(configuration).map((mount) => {
+    const { params, at } = mount;
+    const resource = ownerOf(configuration, mount);
     const type = valueOf(params, 'fstype') ?? 'ext4';
     if (!fileSystemTypes.includes(type))
       throw new NoTwinError(at, `twins do not support ${type}`, 'use ext4 or xfs in a copy of the files');
@@ -202,6 +213,13 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
       .filter((each) => names.includes(each.name))
       .flatMap(minorsOf);
     const minor = minorByGroup.get(group) ?? candidates.find((each) => !taken.has(each));
+    const isDrbdDefined = (configuration.drbd?.resources.length ?? 0) > 0;
+    if (isDrbdDefined && names.length === 0 && drbdNames(resourcesOf(configuration)).length > 0)
+      throw new NoTwinError(
+        user.at,
+        `${path} seems to be a shared disk, and a twin has either DRBD or shared disks`,
+        'test the services on each kind of storage with a copy of the files that has only those',
+      );
     if (logical === undefined || minor === undefined)
       throw new NoTwinError(
         user.at,

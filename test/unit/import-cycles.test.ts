@@ -39,9 +39,7 @@ const knownInTypeCycles = [
   'provisioners/twin/layout.ts',
   'provisioners/twin/networks.ts',
   'provisioners/twin/own-scripts.ts',
-  'provisioners/twin/services/iscsi.ts',
   'provisioners/twin/services/service-type.ts',
-  'provisioners/twin/storage.ts',
 ];
 
 function graphOfSources({ withTypes }: { withTypes: boolean }): ImportGraph {

@@ -4,6 +4,7 @@ import type { Answers } from './ask/answers.ts';
 import { missingParts, unparsedParts } from './coverage.ts';
 import { differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
 import { brokenChains } from './data/broken-chains.ts';
+import { asyncDatabases } from './data/own-replication.ts';
 import { earlyAcknowledgement, oneReplica } from './durability.ts';
 import {
   fenceDelayTooLong,
@@ -37,7 +38,7 @@ const rules: readonly Rule[] = [
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
-  ...[earlyAcknowledgement, brokenChains, oneReplica, hangingHandler],
+  ...[earlyAcknowledgement, asyncDatabases, brokenChains, oneReplica, hangingHandler],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, notMonitored],
   ...[clientList, waitsForLease, stateStaysBehind, serverScope, addressBeforeExport, addressBeforeLun],

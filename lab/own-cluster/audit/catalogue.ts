@@ -93,8 +93,8 @@ const entries = {
     source: 'exports(5), async',
   },
   'async-replication': {
-    finds: 'DRBD acknowledges writes before they reach the disk of its peer',
-    source: 'drbd.conf(5), protocol',
+    finds: 'DRBD, PostgreSQL or Redis acknowledges writes before its peer has stored them',
+    source: 'drbd.conf(5), protocol; ocf_heartbeat_pgsql(7), rep_mode',
   },
   'no-flushes': {
     finds: 'DRBD does not flush the cache of its disk',

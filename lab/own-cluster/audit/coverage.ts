@@ -2,14 +2,16 @@ import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { include } from '../formats/keepalived-includes.ts';
 import { collectHint } from '../input/collect.ts';
-import { exportsOf, kindOf, managerOf, resourcesOf } from '../resources.ts';
+import { exportsOf, kindOf, managerOf, resourcesOf, scriptedBy } from '../resources.ts';
 import { firstLineOf, valueOf, type Line } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
 import { asSentence } from '../../util/text/sentence.ts';
 import { isWitness } from '../nodes.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isDrbdDevice, drbdResourceName } from './data/devices.ts';
-import { databaseBehindKeepalived, selfReplicating } from './data/keeps-data.ts';
+import { databaseBehindKeepalived, selfReplicating, unreadScriptsAmong } from './data/keeps-data.ts';
+import { replicationModeOf } from './data/own-replication.ts';
+import { unpromotedUsers } from './storage.ts';
 import { idleSources } from './unused-files.ts';
 import { groupBy } from '../../util/group-by.ts';
 
@@ -61,7 +63,8 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
   const isLeftToReactor = managerOf(configuration) === undefined && cluster.reactorFiles.length > 0;
   const gaps: Gap[] = [
     ...(isLeftToReactor ? [] : missingOfManager(configuration, resources)).map((text) => ({ text, at })),
-    ...(isWitness(configuration, cluster) ? [] : undefinedReplica(configuration, resources)),
+    ...(isWitness(configuration, cluster) ? [] : undefinedReplica(configuration, withScripted(resources))),
+    ...unreadScripts(configuration, resources),
     ...unusedReplica(configuration, resources),
     ...missingExports(configuration),
     ...(whyUnreliable === undefined
@@ -123,16 +126,58 @@ function undefinedReplica(configuration: Configuration, resources: readonly Reso
   return [];
 }
 
-function unusedReplica(configuration: Configuration, resources: readonly Resource[]): Gap[] {
-  const [replica] = configuration.drbd?.resources ?? [];
-  const usesDrbd = resources.some(
+/** Returns true if a resource or its script promotes or uses a DRBD device, as far as lab has read. */
+export function usesDrbd(configuration: Configuration): boolean {
+  return withScripted(resourcesOf(configuration)).some(
     (each) => kindOf(each) === 'drbd' || replicaUsedBy(each, configuration) !== undefined,
   );
-  if (replica === undefined || resources.length === 0 || usesDrbd) return [];
+}
+
+const withScripted = (resources: readonly Resource[]): Resource[] =>
+  resources.flatMap((each) => [each, ...(each.ownScript?.storage ?? [])]);
+
+function unusedReplica(configuration: Configuration, resources: readonly Resource[]): Gap[] {
+  const [replica] = configuration.drbd?.resources ?? [];
+  if (replica === undefined || resources.length === 0 || usesDrbd(configuration)) return [];
+  const unread = unreadScriptsAmong(configuration, resources);
+  if (unread.length > 0) return [unreadPromotion(unread, `the DRBD resource ${replica.name}`, replica.at)];
   return [
-    { text: `Nothing in these files promotes or uses the DRBD resource ${replica.name}`, at: replica.at },
+    {
+      text: `Nothing in these files promotes or uses the DRBD resource ${replica.name}`,
+      at: replica.at,
+      remedy: 'If the cluster uses it, add the files that do so. Otherwise, leave this file out.',
+    },
   ];
 }
+
+function unreadPromotion(unread: readonly Resource[], what: string, at: Line['at']): Gap {
+  const names = listed(unread.map(({ ownScript, type }) => ownScript?.file ?? type));
+  const isSupplied = unread.every(({ ownScript }) => ownScript !== undefined);
+  return {
+    text: `lab has found nothing that promotes ${what}, but it has not read what ${names} ${unread.length > 1 ? 'do' : 'does'}`,
+    at,
+    remedy: isSupplied
+      ? 'Check that yourself, and then accept this line in lab.yaml.'
+      : 'If a script, agent or unit of your own promotes it, add that file to the folder.',
+  };
+}
+
+/** Finds what lab cannot tell about the user's own scripts for resources. */
+function unreadScripts(configuration: Configuration, resources: readonly Resource[]): Gap[] {
+  const mounts = resources.flatMap((each) => scriptedBy(each, 'filesystem'));
+  return [
+    ...resources.flatMap(({ ownScript }) => ownScript?.unchecked ?? []),
+    ...mounts.filter((each) => deviceOf(each) === undefined).map(missingFstabEntry),
+    ...unpromotedUsers(configuration).flatMap(({ user, unread }) =>
+      unread === undefined ? [] : unreadPromotion([unread], deviceOf(user) ?? '', user.at),
+    ),
+  ];
+}
+
+const missingFstabEntry = ({ id, at }: Resource): Gap => ({
+  text: `/etc/fstab is missing, or has no entry for ${id}`,
+  at,
+});
 
 function missingExports(configuration: Configuration): Gap[] {
   const [server] = resourcesOf(configuration, 'nfs');
@@ -155,7 +200,7 @@ function missingOfKeepalived(configuration: Configuration): Gap[] {
     ...missingScripts.map(({ text, at }) => ({ text: `The script ${text} is not among the files`, at })),
     ...unchecked,
     ...missingIncludes.map(({ text, at }) => ({ text: `'${text.trim()}' matches none of these files`, at })),
-    ...withoutDevice.map(({ id, at }) => ({ text: `/etc/fstab is missing, or has no entry for ${id}`, at })),
+    ...withoutDevice.map(missingFstabEntry),
   ];
 }
 
@@ -169,7 +214,11 @@ function isCollected({ sources }: Configuration): boolean {
 
 /** Finds the services that replicate their data themselves. */
 function ownReplication(configuration: Configuration): Gap[] {
-  const lines = selfReplicating(configuration).map(({ id, at }) => ({
+  // The finding async-replication reports the others.
+  const unchecked = selfReplicating(configuration).filter(
+    (each) => replicationModeOf(each)?.isAsync !== true,
+  );
+  const lines = unchecked.map(({ id, at }) => ({
     text: `lab does not check how ${id} replicates its data`,
     at,
   }));

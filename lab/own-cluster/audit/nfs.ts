@@ -1,5 +1,7 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import {
+  allMountsOf,
+  ownerOf,
   exportsWithClientList,
   isBelow,
   isInPlainClone,
@@ -142,7 +144,7 @@ const lockState = [
  */
 function isStateShared(configuration: Configuration, server?: Resource): boolean {
   const { nfsConf, sources, haresources } = configuration;
-  const fileSystems = resourcesOf(configuration, 'filesystem');
+  const fileSystems = allMountsOf(configuration);
   // In haresources, all lines of one node fail over together.
   const nodeOf = (resource: Resource): string | undefined =>
     haresources?.find(({ resources }) => resources.includes(resource))?.node;
@@ -151,7 +153,7 @@ function isStateShared(configuration: Configuration, server?: Resource): boolean
     movingWith(configuration, server).includes(each) ||
     (nodeOf(each) !== undefined && nodeOf(each) === nodeOf(server));
   const mounts = fileSystems
-    .filter((each) => isInPlainClone(each) || movesWithNfsResource(each))
+    .filter((each) => isInPlainClone(each) || movesWithNfsResource(ownerOf(configuration, each)))
     .map(({ params }) => valueOf(params, 'directory'));
   // If the configuration has no Filesystem resource, assume that any folder outside /var/lib/nfs moves with
   // the service.

@@ -1,11 +1,25 @@
 import type { Configuration, Resource } from '../cluster.ts';
-import { isInPlainClone, isPromotable, kindOf, movingWith, outermostOf, serviceKinds } from '../resources.ts';
+import {
+  isInPlainClone,
+  isPromotable,
+  kindOf,
+  movingWith,
+  outermostOf,
+  scriptedBy,
+  serviceKinds,
+} from '../resources.ts';
 import { valueOf, placeText } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startWithoutPacemaker, type Activation } from './ask/transition.ts';
+import { isApartOnPurpose } from './kept-apart.ts';
 import { finding, seriousIf, type Rule } from './finding.ts';
-import { agentsWithoutData, containerVolumesOf, isUnknownStorage } from './data/keeps-data.ts';
+import {
+  agentsWithoutData,
+  containerVolumesOf,
+  isUnknownStorage,
+  managesStorage,
+} from './data/keeps-data.ts';
 import { storageNeedsOf } from './data/needs.ts';
 import { groupBy } from '../../util/group-by.ts';
 
@@ -85,7 +99,9 @@ export const unknownDataLocation: Rule = (configuration, toolResults) => {
   const needs = storageNeedsOf(configuration);
   const all = [...needs.keys()];
   const neededByOthers = new Set([...needs.values()].flat().flatMap(({ anyOf }) => anyOf));
-  const mounts = all.filter((each) => kindOf(each) === 'filesystem');
+  const mounts = all.filter(
+    (each) => kindOf(each) === 'filesystem' || scriptedBy(each, 'filesystem').length > 0,
+  );
   const disks = all.filter((each) => ['drbd', 'volumes'].includes(kindOf(each)));
   const unknownStorage = all.filter(isUnknownStorage);
   const rawDisks = disks.filter((each) => !neededByOthers.has(each));
@@ -96,6 +112,7 @@ export const unknownDataLocation: Rule = (configuration, toolResults) => {
     needs.get(each)?.length === 0 &&
     !isInPlainClone(each) &&
     !isPromotable(each) &&
+    !managesStorage(each) &&
     !agentsWithoutData.test(each.type) &&
     containerVolumesOf(each)?.length !== 0 &&
     ['other', ...serviceKinds].includes(kindOf(each)) &&
@@ -137,6 +154,7 @@ export const addressElsewhere: Rule = (configuration, toolResults) => {
     // case.
     const misplaced = addresses.filter(
       ({ resource, node }) =>
+        !isApartOnPurpose(configuration, resource) &&
         services.every((each) => each.node !== node) &&
         movingWith(configuration, resource).every((each) => running.has(each)),
     );
@@ -149,7 +167,9 @@ export const addressElsewhere: Rule = (configuration, toolResults) => {
     return misplaced.map(({ resource, node }) =>
       finding('address-elsewhere', severity, resource.at, {
         message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,
-        consequence: 'Clients of this address then reach a server without the service.',
+        consequence: isSure
+          ? 'Clients of this address then reach a server without the service.'
+          : 'Unless that is intended, clients of this address then reach a server without the service.',
         remedy: 'Add the address to the service group, or colocate it with the service (score INFINITY).',
         // The report of a run cites this finding only if this IP address was misplaced.
         about: [valueOf(resource.params, 'ip') ?? ''],

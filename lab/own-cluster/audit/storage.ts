@@ -1,4 +1,7 @@
 import {
+  allMountsOf,
+  ownerOf,
+  startedBefore,
   drbdResourceOf,
   isInPlainClone,
   isPromotable,
@@ -12,7 +15,8 @@ import { isOn, optionOf, placeText, valueOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import type { Activation } from './ask/transition.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
-import { traceDevice } from './data/chain.ts';
+import { deviceUsersOf, traceDevice } from './data/chain.ts';
+import { unreadScriptsAmong } from './data/keeps-data.ts';
 import { deviceOf } from './data/devices.ts';
 import { drbdOptionLists } from './replication.ts';
 import type { Configuration, Resource } from '../cluster.ts';
@@ -35,7 +39,7 @@ export const twoPrimaries: Rule = (configuration) =>
       const disks = end?.kind === 'hidden-disks' ? end.disks : [];
       return disks.some(({ params }) => name === undefined || valueOf(params, 'drbd_resource') === name);
     };
-    const mounts = resourcesOf(configuration, 'filesystem').filter(isOnThisDevice);
+    const mounts = allMountsOf(configuration).filter(isOnThisDevice);
     const typeOf = ({ params }: Resource): string => valueOf(params, 'fstype') ?? 'auto';
     const singleNodeMount = mounts.find((each) => ![...clusterFileSystems, 'auto'].includes(typeOf(each)));
     if (mounts.length > 0 && mounts.every((each) => clusterFileSystems.includes(typeOf(each)))) return [];
@@ -50,15 +54,29 @@ export const twoPrimaries: Rule = (configuration) =>
     });
   });
 
+/**
+ * Returns the mounts and LUNs on a DRBD device that nothing promotes, as far as lab has read. `unread` is an
+ * earlier resource whose script may do that.
+ */
+export function unpromotedUsers(
+  configuration: Configuration,
+): { user: Resource; unread: Resource | undefined }[] {
+  return deviceUsersOf(configuration).flatMap((each) => {
+    const { end, user } = traceDevice(configuration, each) ?? {};
+    if (user !== each || end?.kind !== 'drbd' || end.promoters.length > 0) return [];
+    const owner = ownerOf(configuration, user);
+    const [unread] = unreadScriptsAmong(configuration, [owner, ...startedBefore(configuration, owner)]);
+    return { user, unread };
+  });
+}
+
 export function neverPromoted(configuration: Configuration): AuditFinding[] {
   const disks = resourcesOf(configuration, 'drbd');
   const versions = possibleDrbdVersions(configuration);
   // A cluster with heartbeat is assumed to run DRBD 8.
   const isSurely84 = !versions.includes('9') || managerOf(configuration) === 'heartbeat';
-  const unpromoted = resourcesOf(configuration).filter((each) => {
-    const { end, user } = traceDevice(configuration, each) ?? {};
-    return user === each && end?.kind === 'drbd' && end.promoters.length === 0;
-  });
+  // The finding not-checked reports the others.
+  const unpromoted = unpromotedUsers(configuration).flatMap(({ user, unread }) => (unread ? [] : user));
   const isCibComplete = configuration.cib?.isPartial !== true;
   const isPromotedAtBoot = drbdOptionLists(configuration).some(
     (each) => valueOf(each, 'become-primary-on') === 'both',

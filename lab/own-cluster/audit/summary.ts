@@ -3,6 +3,7 @@ import type { Activation } from './ask/transition.ts';
 import { unfenceable } from './fencing.ts';
 import { chainText, mainChainsOf } from './data/chain-text.ts';
 import { isDrbdDevice } from './data/devices.ts';
+import { ownReplicationTexts } from './data/own-replication.ts';
 import { linksOf, votesOf } from './quorum.ts';
 import { quorumOf } from './replication.ts';
 import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
@@ -10,7 +11,7 @@ import { isFencingOff, sbdOf } from '../fencing.ts';
 import { unicastServers } from '../formats/keepalived.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
 import { clusterMembersOf, nodeLists, ringAddresses } from '../nodes.ts';
-import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
+import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf, scriptedBy } from '../resources.ts';
 import { valueOf } from '../source.ts';
 import { counted, listed } from '../../util/text/counted.ts';
 import { possibleStarts } from './placement.ts';
@@ -110,9 +111,14 @@ function replicationTexts(configuration: Configuration): string[] {
     ].join('; ');
   });
   const usesDrbd = resourcesOf(configuration).some(
-    (each) => kindOf(each) === 'drbd' || each.params.some(({ value }) => isDrbdDevice(value)),
+    (each) =>
+      kindOf(each) === 'drbd' ||
+      scriptedBy(each, 'drbd').length > 0 ||
+      each.params.some(({ value }) => isDrbdDevice(value)),
   );
-  return texts.length > 0 ? truncate(texts) : [usesDrbd ? 'DRBD, without its files' : 'none in these files'];
+  if (texts.length === 0 && usesDrbd) texts.push('DRBD, without its files');
+  texts.push(...ownReplicationTexts(configuration));
+  return texts.length > 0 ? truncate(texts) : ['none in these files'];
 }
 
 /** Returns a line for each set of resources that move together, listed in their start order. */

@@ -1,29 +1,29 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
-import { bans } from '../fencing.ts';
 import { wordsOf } from '../formats/heartbeat.ts';
-import { clusterMembersOf } from '../nodes.ts';
 import {
   isPromotable,
   kindOf,
   locationsOf,
   managerOf,
   membersOf,
-  metaOf,
   monitorsOf,
   movingWith,
   outermostOf,
   resourcesOf,
   serviceKinds,
 } from '../resources.ts';
-import { isOff, isOn, optionOf, valueOf, wordPattern, linesOf, type Line } from '../source.ts';
-import { attribute, descendantsOf, type Element } from '../tools/element.ts';
+import { isOff, isOn, optionOf, valueOf } from '../source.ts';
+import { attribute, descendantsOf } from '../tools/element.ts';
 import { listed } from '../../util/text/counted.ts';
 import { servicesOf, type Simulation } from './ask/answers.ts';
 import { canFailOver, outcomeOf, resourcesIn } from './ask/outcome.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { missingConstraintSeverity } from './placement.ts';
 import { neverPromoted } from './storage.ts';
+import { causeOf } from './takeover-causes.ts';
+import { keepsData } from './data/keeps-data.ts';
+import { isApartOnPurpose } from './kept-apart.ts';
 
 export const noTakeover: Rule = (configuration, toolResults) => {
   const { byNode: simulations = [], otherPlacements = [] } = toolResults.simulations ?? {};
@@ -70,10 +70,12 @@ export const noTakeover: Rule = (configuration, toolResults) => {
     // A conditional ban, such as a ping rule, is common in working clusters. Do not blame it if there is a
     // better explanation.
     if (reversed.length > 0 && (cause === undefined || cause.isConditional === true)) return reversed;
+    // Such a resource must at least start, as long as all nodes are there.
+    const missed = down.filter((each) => !(started.has(each) && isApartOnPurpose(configuration, each)));
     const isSerious =
       cause?.isIntended !== true &&
       isMild !== true &&
-      down.some((each) => kindOf(each) !== 'other' || down.length === all.length);
+      missed.some((each) => isEssential(configuration, each, down) || down.length === all.length);
     const names = down.map((each) => (isPromotable(each) ? `${each.id} as promoted` : each.id));
     const found = finding('no-takeover', isSerious ? worstSeverity : 'warning', cause?.at ?? first.at, {
       message: `${when} ${listed(names, 5)}.`,
@@ -83,80 +85,24 @@ export const noTakeover: Rule = (configuration, toolResults) => {
           ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
           : `The likely cause is ${cause.text}.`,
       about: isSerious && failed !== undefined ? [failed] : [],
-      isNotReproducedByTwin: cause?.isLeftOutOfTwin === true,
+      isNotReproducedByTwin: cause?.isLeftOutOfTwin === true || missed.length === 0,
     });
     return reversed.concat(found);
   });
 };
 
-interface Cause extends Line {
-  /** True for target-role=Stopped. */
-  isIntended?: boolean;
-  /** True for a ban that depends on an attribute, such as a ping rule. */
-  isConditional?: boolean;
-  isLeftOutOfTwin?: boolean;
-}
-
-/** Guesses why resources do not start, because the scheduler gives no reason. */
-function causeOf(
-  configuration: Configuration,
-  down: readonly Resource[],
-  failed: string | undefined,
-): Cause | undefined {
-  const { cib } = configuration;
-  const metas = (name: string) => down.flatMap((each) => metaOf(configuration, each, name) ?? []);
-  const stopped = metas('target-role').find(({ value }) => /^stopped$/i.test(value));
-  const switches = [
-    ...(cib?.properties ?? []).filter(({ name }) => /^(?:maintenance-mode|stop-all-resources)$/.test(name)),
-    ...metas('maintenance'),
-  ];
-  const unmanaged = metas('is-managed').find(({ value }) => !isOn(value));
-  const setting = switches.find(({ value }) => isOn(value)) ?? unmanaged ?? stopped;
-  if (setting !== undefined)
-    return {
-      text: `${setting.name}=${setting.value}`,
-      at: setting.at,
-      isIntended: setting === stopped,
-      isLeftOutOfTwin: setting.name === 'maintenance-mode',
-    };
-  const lineWith = (text: string, word: string): Line | undefined => {
-    const pattern = new RegExp(wordPattern(word));
-    const at = (cib && linesOf(cib.source).find((line) => pattern.test(line.text)))?.at ?? down[0]?.at;
-    return at && { text, at };
-  };
-  const onStandby = descendantsOf(cib?.configuration, 'node')
-    .filter((node) =>
-      descendantsOf(node, 'nvpair').some(
-        ({ attributes: { name = '', value } }) => /^(?:standby|maintenance)$/.test(name) && isOn(value),
-      ),
-    )
-    .map((node) => attribute(node, 'uname'));
-  // Standby explains it only if no other node is left. A third node is often in standby on purpose, just to
-  // vote.
-  if (
-    onStandby[0] !== undefined &&
-    clusterMembersOf(configuration).every(({ name }) => name === failed || onStandby.includes(name))
-  ) {
-    const line = lineWith(
-      `that ${listed(onStandby)} ${onStandby.length > 1 ? 'are' : 'is'} in standby or maintenance`,
-      'standby',
-    );
-    return line && { ...line, isLeftOutOfTwin: true };
-  }
-  const allBans = locationsOf(configuration).filter(
-    (each) =>
-      [each, ...each.children].some((part) => attribute(part, 'score') === '-INFINITY') &&
-      membersOf(configuration, attribute(each, 'rsc')).some((one) => down.includes(one)),
+/**
+ * Returns true if clients miss a resource that is down. One with an unknown agent may be a helper, unless its
+ * address or storage then serves nothing.
+ */
+function isEssential(configuration: Configuration, resource: Resource, down: readonly Resource[]): boolean {
+  if (kindOf(resource) !== 'other') return true;
+  const group = movingWith(configuration, resource);
+  const applications = group.filter(
+    (each) => serviceKinds.includes(kindOf(each)) || (kindOf(each) === 'other' && keepsData(each) !== 'no'),
   );
-  const isByName = (ban: Element): boolean =>
-    descendantsOf(ban, 'expression').every((test) => attribute(test, 'attribute') === '#uname');
-  const survivors = clusterMembersOf(configuration).filter(({ name }) => name !== failed);
-  const byName = allBans.filter((ban) => isByName(ban) && survivors.some(({ name }) => bans(ban, name)));
-  const suspects = byName.length > 0 ? byName : allBans.filter((ban) => !isByName(ban));
-  const ids = suspects.map((ban) => attribute(ban, 'id'));
-  const line = ids[0] === undefined ? undefined : lineWith(`the constraint ${ids.join(' or ')}`, ids[0]);
-  const isLeftOutOfTwin = ids.some((id) => id.startsWith('drbd-fence-by-handler'));
-  return line && { ...line, isConditional: byName.length === 0, isLeftOutOfTwin };
+  const hasClients = group.some((each) => ['address', 'filesystem', 'drbd'].includes(kindOf(each)));
+  return hasClients && applications.includes(resource) && applications.every((each) => down.includes(each));
 }
 
 function reversedColocation(

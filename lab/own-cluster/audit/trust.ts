@@ -2,20 +2,22 @@ import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { fenceOutcomeOf, isHypervisorAgent, needsMachineName } from '../fence-outcome.ts';
 import { isFencingOff, isSbdDevice, isUnreliableFenceAgent, sbdOf } from '../fencing.ts';
 import { clusterMembersOf } from '../nodes.ts';
-import { isInNoClone, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
+import { isInNoClone, kindOf, managerOf, movingWith, resourcesOf, scriptedBy } from '../resources.ts';
 import { firstLineOf, optionOf, type Line } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import { listed } from '../../util/text/counted.ts';
 import { servicesOf } from './ask/answers.ts';
 import { chainsOf, mountPointOf, type Chain } from './data/chain.ts';
 import { drbdNamesOf } from './data/chain-text.ts';
-import { keepsData } from './data/keeps-data.ts';
+import { keepsData, managesStorage } from './data/keeps-data.ts';
+import { aboutNetworks } from './address-networks.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
 /** Returns what the result depends on, although the files cannot show it. The most important comes first. */
 export function takenOnTrust(cluster: OwnCluster): AuditFinding[] {
   const [configuration] = cluster.configurations;
   const all = [
+    ...aboutNetworks(cluster),
     ...aboutFencing(configuration),
     ...chainsOf(configuration).flatMap((chain) => aboutChain(configuration, chain) ?? []),
     ...aboutServices(configuration),
@@ -103,12 +105,15 @@ function aboutServices(configuration: Configuration): Line[] {
   const services = [...new Set([...servicesOf(configuration), ...applications])].filter(
     (each) =>
       !['nfs', 'export', 'target', 'lun'].includes(kindOf(each)) &&
+      !managesStorage(each) &&
       !optionOf(each.params, 'datadir', 'pgdata'),
   );
   return services.flatMap((service) => {
     const { id, at } = service;
     const companions = movingWith(configuration, service);
-    const mounts = companions.filter((each) => kindOf(each) === 'filesystem');
+    const mounts = companions.flatMap((each) =>
+      kindOf(each) === 'filesystem' ? each : scriptedBy(each, 'filesystem'),
+    );
     if (mounts.length > 0)
       return { text: `${id} keeps its data below ${listed(mounts.map(mountPointOf))}.`, at };
     const storage = companions.filter((each) => each !== service && keepsData(each) === 'yes');

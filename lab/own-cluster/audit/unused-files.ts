@@ -5,6 +5,7 @@ import { exportsOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, wordPattern, type Source } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
 import { groupBy } from '../../util/group-by.ts';
+import { managesStorage } from './data/keeps-data.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
 interface UnusedFile {
@@ -57,7 +58,9 @@ function whyIdle(configuration: Configuration, source: Source): string | undefin
     case 'verbatim':
       return isCalled(configuration, source) ? undefined : 'no resource, handler or script calls it';
     case 'fstab':
-      return manager === 'keepalived' ? undefined : 'only the scripts of keepalived mount by fstab';
+      return manager === 'keepalived' || resourcesOf(configuration).some(managesStorage)
+        ? undefined
+        : 'no script of the cluster mounts by fstab';
     case 'sbd':
     case 'corosync':
       return manager === 'pacemaker' ? undefined : `the cluster is managed by ${manager}, not by Pacemaker`;

@@ -15,6 +15,7 @@ import {
 import { Element, attribute, childrenOf, descendantsOf } from '../tools/element.ts';
 import type { Tools } from '../tools/sandbox.ts';
 import { askAgents, type AgentAnswers } from './cib-agents.ts';
+import { constraintsIn, type Constraint, type Separation } from './cib-constraints.ts';
 import { pairsOf } from './cib-pairs.ts';
 import { cibPlaces, type CibPlaces } from './cib-places.ts';
 import type { Corosync } from './corosync.ts';
@@ -48,6 +49,7 @@ export interface Cib extends AgentAnswers {
   operationDefaults: Option[];
   resources: Resource[];
   constraints: Constraint[];
+  separations: Separation[];
   /** The errors that crm_verify reports. */
   errors: Line[];
   /** The names of the cluster properties that the Pacemaker in the sandbox knows. */
@@ -58,19 +60,6 @@ export interface Parent {
   id: string;
   kind: 'group' | 'clone' | 'promotable';
   meta: Option[];
-  at: Place;
-}
-
-/** In a colocation, `follower` runs where `leader` runs. In an order constraint, it starts after `leader`. */
-export interface Constraint {
-  kind: 'colocation' | 'order';
-  leader: string;
-  follower: string;
-  /**
-   * True if the constraint has rsc-role. Also true if it has resource sets, which may name roles that lab
-   * does not read.
-   */
-  hasRole?: boolean;
   at: Place;
 }
 
@@ -138,9 +127,7 @@ export async function readCib(
     defaults: pairsOf(section('rsc_defaults'), 'meta_attributes', places),
     operationDefaults: pairsOf(section('op_defaults'), 'meta_attributes', places),
     resources,
-    constraints: childrenOf(section('constraints'), 'rsc_colocation', 'rsc_order').flatMap((each) =>
-      constraintsOf(each, childrenOf(section('tags'), 'tag'), places),
-    ),
+    ...constraintsIn(configuration, places),
     errors: errorsIn(verified, places),
     ...(await askAgents(resources, nodes.length, tools)),
     knownProperties: properties,
@@ -273,37 +260,4 @@ function resourcesIn(
     const agent = [standard, ...(standard === 'ocf' ? [provider] : []), type].join(':');
     return [{ id, agent, type, params: pairs('instance_attributes'), meta, operations, parents, at }];
   });
-}
-
-/**
- * Returns a constraint as pairs of leader and follower; none if it has a negative score, which keeps
- * resources apart.
- */
-function constraintsOf(constraint: Element, tags: readonly Element[], places: CibPlaces): Constraint[] {
-  if (attribute(constraint, 'score').startsWith('-')) return [];
-  const kind = constraint.tag === 'rsc_order' ? 'order' : 'colocation';
-  const sets = childrenOf(constraint, 'resource_set');
-  // List leaders first. Colocation sets are reversed, because each depends on the next. Within a set, leaders
-  // come first.
-  const chain =
-    sets.length === 0
-      ? (kind === 'order' ? ['first', 'then'] : ['with-rsc', 'rsc']).map((name) => [
-          attribute(constraint, name),
-        ])
-      : (kind === 'order' ? sets : sets.toReversed()).flatMap((set) => {
-          const ids = childrenOf(set, 'resource_ref').map((each) => attribute(each, 'id'));
-          return attribute(set, 'sequential') === 'false' ? [ids] : ids.map((id) => [id]);
-        });
-  const at = places.ofId(attribute(constraint, 'id'), kind, ...chain.flat());
-  const expandTag = (id: string): string[] => {
-    const tag = tags.find((each) => attribute(each, 'id') === id);
-    return tag === undefined ? [id] : tag.children.map((each) => attribute(each, 'id'));
-  };
-  const hasRole = sets.length > 0 || attribute(constraint, 'rsc-role') !== '';
-  const steps = chain.map((ids) => ids.flatMap(expandTag));
-  return steps.flatMap((leaders, n) =>
-    leaders.flatMap((leader) =>
-      (steps[n + 1] ?? []).map((follower): Constraint => ({ kind, leader, follower, hasRole, at })),
-    ),
-  );
 }

@@ -1,4 +1,14 @@
-import { LineCounter, isMap, isNode, isPair, isScalar, parse, parseDocument, visit, type YAMLMap } from 'yaml';
+import {
+  LineCounter,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  parse,
+  parseDocument,
+  visit,
+  type YAMLMap,
+} from 'yaml';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { unlessThrows } from '../../util/errors.ts';
 
@@ -48,7 +58,8 @@ export function scriptOfTasks(text: string, ofRole: Variables): string {
   const lineCounter = new LineCounter();
   const lines = text.split('\n').map(() => '');
   const document = parseDocument(text, { lineCounter });
-  const plain = (node: unknown): unknown => (isNode(node) ? unlessThrows(() => node.toJS(document)) : node);
+  const plain = (node: unknown): unknown =>
+    isNode(node) ? unlessThrows<unknown>(() => node.toJS(document)) : node;
   const variablesByMap = new Map<YAMLMap, Variables>();
   /** Returns the variables that a play, a block or a task sets. */
   const variablesIn = (map: YAMLMap): Variables => {
@@ -85,7 +96,8 @@ const isData = (node: unknown): boolean =>
   isPair(node) && isScalar(node.key) && [...loopKeys, 'vars'].includes(String(node.key.value));
 
 function commandOf(key: string, value: unknown): string | undefined {
-  if (key === 'argv' && Array.isArray(value)) return value.map((word) => shellQuote(String(word).replaceAll("\0", ""))).join(' ');
+  if (key === 'argv' && Array.isArray(value))
+    return value.map((word) => shellQuote(String(word).replaceAll('\0', ''))).join(' ');
   return typeof value === 'string' ? value.trimEnd() : undefined;
 }
 

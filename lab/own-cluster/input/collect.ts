@@ -60,7 +60,7 @@ export async function collect(path: string): Promise<Collected> {
     links,
     isReport: [...texts.keys()].some((file) => reportPath.test(file)),
     variables: variablesOf(texts),
-    referenced: referencedByKeepalived(texts),
+    referenced: new Set([...referencedByKeepalived(texts), ...resourceScriptsAmong(texts)]),
     mask: maskFor([...texts].map(([file, text = '']) => ({ file, text }))),
   };
   const collected: Collected = { sources: [], others: [], unchecked: [], unread: [], reactorFiles: [] };
@@ -97,7 +97,7 @@ interface Folder extends Texts {
   /** True for the output of a tool such as crm_report, most of which is not configuration. */
   isReport: boolean;
   variables: Variables;
-  /** The names of the files that keepalived calls or includes. */
+  /** The names of the files that keepalived calls or includes, and of the scripts of resources. */
   referenced: ReadonlySet<string>;
   mask: Mask;
 }
@@ -122,6 +122,18 @@ function referencedByKeepalived(texts: Texts['texts']): Set<string> {
     for (const { text } of byName.get(name) ?? [])
       for (const helper of text.match(/(?<=\/)[\w.-]+\.sh\b/g) ?? []) referenced.add(helper);
   return referenced;
+}
+
+/** Returns the names of the scripts that haresources or an `lsb:` resource starts, wherever they lie. */
+function resourceScriptsAmong(texts: Texts['texts']): string[] {
+  const named = new Set(
+    [...texts].flatMap(([file, text = '']) => {
+      const names = kindByPath(file) === 'haresources' ? /(?<=\s)[\w.-]+/g : /(?<=\blsb:)[\w.-]+/g;
+      return text.match(names) ?? [];
+    }),
+  );
+  const scripts = [...texts].filter(([, text]) => text?.startsWith('#!'));
+  return scripts.map(([file]) => posix.basename(file)).filter((name) => named.has(name));
 }
 
 function addFile(file: string, folder: Folder, collected: Collected): void {
@@ -194,7 +206,8 @@ function sourcesIn(file: string, written: string, { variables, referenced, mask 
   const maskWritten = withoutSecretsOfScript(text);
   return parts.flatMap((original: Part) => {
     const name = original.path ?? file;
-    const ownKind = kindOf(name, original.text) ?? (isTasks ? kindOfCommands : kindOfScript)(name, original.text);
+    const ownKind =
+      kindOf(name, original.text) ?? (isTasks ? kindOfCommands : kindOfScript)(name, original.text);
     const isSession = original.path === undefined && ownKind === undefined;
     const part = isSession ? { text: commandsInTranscript(original.text) } : original;
     const kind =

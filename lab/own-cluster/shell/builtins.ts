@@ -41,6 +41,9 @@ function shiftArguments(shift: ShellCommand, { variables, jumps }: State): void 
   else variables.set('@', rest);
 }
 
+/** Matches the libraries of init scripts and resource agents, which leave their caller's variables alone. */
+const functionLibrary = /\/(?:lsb\/init-functions|init\.d\/functions|(?:\.?ocf-)?shellfuncs|rc\.status)$/;
+
 /** Forgets the variables to which a command gives a value that the script does not show. */
 function forgetVariables(command: ShellCommand, { variables }: State): void {
   const { program } = command;
@@ -50,7 +53,7 @@ function forgetVariables(command: ShellCommand, { variables }: State): void {
   if (program === 'printf' && first === '-v') variables.delete(second);
   if (program === 'set' && (given.includes('--') || /^[^-+]/.test(first))) variables.delete('@');
   // The other file may set any variable.
-  if (program === 'source' || program === '.') variables.clear();
+  if ((program === 'source' || program === '.') && !functionLibrary.test(first)) variables.clear();
 }
 
 function applyJump(command: ShellCommand, state: State): void {

@@ -34,7 +34,10 @@ const crmWithoutChange = oneOfCommands(
 );
 /** The options with which Pacemaker's own tools leave the configuration as it is. */
 const toolsWithoutChange = new Map([
-  ['crm_resource', /^(?:-[LlWYCRPqgaA]|--(?:list\S*|locate|why|cleanup|refresh|wait|restart|query-xml|get-\S+))$/],
+  [
+    'crm_resource',
+    /^(?:-[LlWYCRPqgaA]|--(?:list\S*|locate|why|cleanup|refresh|wait|restart|query-xml|get-\S+))$/,
+  ],
   ['crm_attribute', /^(?:-G|--query|--get-value)$/],
   ['crm_standby', /^(?:-G|--query|--get-value)$/],
 ]);

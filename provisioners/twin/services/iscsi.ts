@@ -1,9 +1,8 @@
 import { dirname } from 'node:path/posix';
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { statementsOf, valueOf, firstLineOf, type Source } from '../../../lab/own-cluster/source.ts';
+import { firstLineOf } from '../../../lab/own-cluster/source.ts';
 import { file, run } from '../../parts/guest/steps.ts';
-import { plainWord, NoTwinError, type Input } from '../input.ts';
+import { NoTwinError, type Input } from '../input.ts';
 import { clientsCanUse, printEach, type Preparation, type ClientSetup } from './service.ts';
 import {
   awaitDisk,
@@ -17,40 +16,11 @@ import {
 } from '../../parts/iscsi/iscsi-initiator.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../client.ts';
+import { lunsOf, tgtFiles } from './iscsi-luns.ts';
 import { implementationOf } from './iscsi-implementation.ts';
-
-export interface Lun {
-  iqn: string;
-  number: number;
-  path: string;
-  /** The cluster resource that exports the LUN. */
-  user: Resource;
-}
 
 /** The size of the region of the shared LUN that each client uses. */
 const partMib = 16;
-
-function tgtFiles({ configuration }: Input): Source[] {
-  return configuration.sources.filter((source) => source.file.includes('etc/tgt/'));
-}
-
-/** Returns the LUNs that iSCSILogicalUnit resources and the files in /etc/tgt define. */
-export function lunsOf(input: Input): Lun[] {
-  const luns = resourcesOf(input.configuration, 'lun').map((user) => {
-    const word = (name: string): string => plainWord(valueOf(user.params, name), `the ${name}`, user.at);
-    return { iqn: word('target_iqn'), number: Number(word('lun')), path: word('path'), user };
-  });
-  const user = resourcesOf(input.configuration, 'target').find(({ type }) => type.startsWith('tgt'));
-  if (user === undefined) return luns;
-  let target = { iqn: '', number: 0 };
-  for (const { text, at } of tgtFiles(input).flatMap((source) => statementsOf(source))) {
-    const [, key, value] = /^<?(target|backing-store)\s+([^\s>]+)/.exec(text) ?? [];
-    if (key === 'target') target = { iqn: plainWord(value, 'the target', at), number: 0 };
-    if (key === 'backing-store')
-      luns.push({ iqn: target.iqn, number: ++target.number, path: plainWord(value, 'the path', at), user });
-  }
-  return luns;
-}
 
 export function prepareIscsi(input: Input & { nodes: string[] }): Preparation {
   const targets = resourcesOf(input.configuration, 'target');

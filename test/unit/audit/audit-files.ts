@@ -41,6 +41,7 @@ export function auditWithStoredAnswers(suite: Mocha.Suite, name: string) {
     (await auditOf(files)).findings.map(printable);
 
   return {
+    tools,
     auditOf,
     findingsOf,
     problemsOf: async (files: Files) => problemsAmong(await findingsOf(files)),

@@ -74,14 +74,52 @@ const cases: Record<string, [Files, ...string[]]> = {
   ],
   'a volume that the DRBD resource lacks': [onDrbd('/dev/drbd/by-res/nfs/1'), 'wrong-device! crm.txt:6'],
   'the device of another DRBD resource': [withSecondDrbd('8.4.11'), 'wrong-device! crm.txt:6'],
-  'an export beside the mount': [exporting('/srv/shop2 *(rw)'), 'not-replicated exports:1'],
-  'an export above the mount': [exporting('/srv *(rw)'), 'not-replicated exports:1'],
+  'an export beside the mount': [exporting('/srv/shop2 *(rw)'), 'not-replicated! exports:1'],
+  'two exports beside the mount': [
+    exporting('/home *(rw)\n/srv/shop2 *(rw)'),
+    'not-replicated! exports:1',
+    'not-replicated! exports:2',
+  ],
+  'one export on the mount, and one beside it': [
+    exporting('/srv/shop/a *(rw)\n/scratch *(rw)'),
+    'not-replicated exports:2',
+  ],
+  'an export that fstab mounts from elsewhere': [
+    { ...exporting('/gl/a *(rw)'), 'etc/fstab': 'localhost:/vol /gl glusterfs _netdev 0 0\n' },
+    'not-replicated exports:1',
+  ],
+  'an export that fstab has on a local disk': [
+    {
+      ...exporting('/home *(rw)'),
+      'etc/fstab': '/dev/sda1 / ext4 defaults\n/dev/sda2 /home ext4 defaults\n',
+    },
+    'not-replicated! exports:1',
+  ],
+  'an export that a script links to the mount': [
+    { ...exporting('/export *(rw)'), 'usr/local/bin/prepare': '#!/bin/sh\nln -s /srv/shop/a /export\n' },
+    'not-replicated exports:1',
+  ],
+  'a database beside its mount': [
+    grove(
+      'primitive db mysql params datadir=/var/lib/mysql op monitor interval=20s',
+      mountOf('/dev/sdb1'),
+      address,
+      'group shop fs db addr',
+      ...ipmi,
+    ),
+    'not-replicated! crm.txt:1',
+  ],
+  'an export above the mount': [exporting('/srv *(rw)'), 'not-replicated! exports:1'],
   'an export above the mount, with crossmnt': [exporting('/srv *(rw,crossmnt)')],
   'an export without any mount': [
     exporting('/srv *(rw)', grove(address, ...ipmi)),
     'not-replicated exports:1',
   ],
   'a bind mount from the disk': [bound('/srv/shop/a')],
+  'an export on a bind mount from a local folder': [
+    exporting('/exports/shop *(rw)', bound('/srv/local')),
+    'not-replicated! crm.txt:1',
+  ],
   'a bind mount from a local folder': [bound('/srv/local'), 'not-replicated crm.txt:1'],
 };
 

@@ -102,7 +102,7 @@ describe('what the audit says about failures', function () {
       'it is fenced; yew takes over a; Pacemaker stops b on the remaining nodes',
       'if it runs b: no node takes over b',
     ]);
-    expect(await verdictsOf(files)).to.deep.equal(['no-takeover crm.txt:2']);
+    expect(await verdictsOf(files)).to.deep.equal(['no-takeover crm.txt:3']);
   });
 
   it('covers a second service that cannot move', async () => {

@@ -204,8 +204,11 @@ const cases: Record<string, [Files, ...string[]]> = {
     'not-replicated! haresources:1',
   ],
   'one instance of DRBD': [crm('notify=true', '$& clone-max=1'), 'not-replicated! crm.txt:3'],
-  'a database on the local disk': [crm('/srv/orders/data', '/srv/data'), 'not-replicated crm.txt:6'],
-  'an export of the local disk': [exported('/var/lib *(rw,fsid=0)\n/home *(rw)'), 'not-replicated exports:2'],
+  'a database on the local disk': [crm('/srv/orders/data', '/srv/data'), 'not-replicated! crm.txt:6'],
+  'an export of the local disk': [
+    exported('/var/lib *(rw,fsid=0)\n/home *(rw)'),
+    'not-replicated! exports:2',
+  ],
   'two promotions of one primary': [crm('notify=true', '$& promoted-max=2'), 'two-primaries crm.txt:3'],
   'two devices with one address': [crm('198.51.100.2', '198.51.100.1'), 'no-fencing crm.txt:15'],
   'two devices with one address and two ports': [crm('198.51.100.2', '198.51.100.1 ipport=6231')],

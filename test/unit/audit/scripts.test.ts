@@ -136,7 +136,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   'pcs cluster setup with three nodes': [
     setUp('grove ash yew oak', 'pcs stonith create off-oak fence_xvm pcmk_host_list=oak'),
   ],
-  'pcs cluster setup and a quorum device': [
+  'a quorum device without an algorithm, which pcs refuses': [
     setUp('grove ash yew', 'pcs quorum device add model net host=oak'),
     'not-checked setup.sh:6',
   ],
@@ -216,7 +216,7 @@ describe('the audit of setup scripts', function () {
       'lab did not use corosync.log: a log.',
       'lab did not use crm.txt.bak: by its name, a note, a backup or the like.',
       `lab did not use ${Object.keys(many).slice(0, 8).join(', ')} and 1 more: not recognised as cluster configuration.`,
-      'lab did not use etc/fstab: only the scripts of keepalived mount by fstab.',
+      'lab did not use etc/fstab: no script of the cluster mounts by fstab.',
       'lab did not use etc/init.d/shop: no resource, handler or script calls it.',
       'lab did not use etc/nfs.conf: the cluster has no NFS server.',
     ]);

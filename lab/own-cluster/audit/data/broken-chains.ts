@@ -1,13 +1,14 @@
 import type { Configuration, Resource } from '../../cluster.ts';
-import { drbdResourceOf, isInPlainClone, kindOf, movingWith, resourcesOf } from '../../resources.ts';
+import { drbdResourceOf, isInPlainClone, kindOf, movingWith } from '../../resources.ts';
 import { hasPlaceholder } from '../../input/placeholders.ts';
 import { valueOf } from '../../source.ts';
 import { possibleDrbdVersions } from '../../versions.ts';
 import { listed } from '../../../util/text/counted.ts';
 import { finding, seriousIf, type AuditFinding } from '../finding.ts';
-import { chainsOf, mountPointOf, type Chain } from './chain.ts';
+import { chainsOf, type Chain } from './chain.ts';
 import { deviceOf, drbdResourceName, volumeGroupOf, type LogicalVolume } from './devices.ts';
-import { keepsData, selfReplicating } from './keeps-data.ts';
+import { keepsData } from './keeps-data.ts';
+import { outsideMounts } from './outside-mounts.ts';
 
 /** Reports each link in the path of the data that is missing or points elsewhere. */
 export function brokenChains(configuration: Configuration): AuditFinding[] {
@@ -51,30 +52,6 @@ function providedBy(configuration: Configuration, storage: readonly Resource[]):
     return volumes?.map(({ minor }) => `/dev/drbd${minor}`) ?? `the DRBD device of ${each.id}`;
   });
   return listed(texts);
-}
-
-/**
- * This is only a warning, because the files do not show symbolic links, or what the servers mount at boot.
- */
-function outsideMounts(
-  configuration: Configuration,
-  folder: string,
-  at: Chain['at'],
-): AuditFinding | undefined {
-  const [mount] = resourcesOf(configuration, 'filesystem');
-  const hasResources = resourcesOf(configuration).some((each) => kindOf(each) !== 'fence');
-  // In these cases, the finding not-checked says what is unknown.
-  if (!hasResources || !isComplete(configuration) || (!mount && selfReplicating(configuration).length > 0))
-    return undefined;
-  return finding('not-replicated', 'warning', at, {
-    message: `${folder} is not on any file system that the cluster mounts.`,
-    consequence: mount
-      ? 'Unless it is a symlink into one, its data does not fail over.'
-      : 'Unless all servers mount shared storage there, its data does not fail over.',
-    remedy: mount
-      ? `Move it below ${mountPointOf(mount)}.`
-      : 'Let the cluster mount a replicated or shared disk there.',
-  });
 }
 
 function besideStorage(

@@ -1,6 +1,7 @@
 import { join, relative } from 'node:path/posix';
 import type { Configuration, Resource } from '../../cluster.ts';
 import {
+  allMountsOf,
   drbdResourceOf,
   exportsOf,
   isBelow,
@@ -11,6 +12,7 @@ import {
   minorOf,
   movingWith,
   resourcesOf,
+  scriptedBy,
   type ResourceKind,
 } from '../../resources.ts';
 import { optionOf, valueOf, type Place } from '../../source.ts';
@@ -77,15 +79,25 @@ export const mountPointOf = ({ params }: Resource): string => valueOf(params, 'd
  */
 export function chainsOf(configuration: Configuration): Chain[] {
   return [
-    ...dataFoldersOf(configuration).map(({ folder, at }) => traceFolder(configuration, folder, at, [])),
-    ...resourcesOf(configuration, 'filesystem', 'lun').flatMap(
-      (each) => traceDevice(configuration, each) ?? [],
-    ),
+    ...folderChainsOf(configuration),
+    ...deviceUsersOf(configuration).flatMap((each) => traceDevice(configuration, each) ?? []),
   ];
 }
 
+/** Returns the chains of all folders that clients or services write to. */
+export function folderChainsOf(configuration: Configuration): Chain[] {
+  return dataFoldersOf(configuration).map(({ folder, at }) => traceFolder(configuration, folder, at, []));
+}
+
+/** Returns the mounts and LUNs, also those in the user's own scripts. */
+export function deviceUsersOf(configuration: Configuration): Resource[] {
+  return resourcesOf(configuration).flatMap((each) =>
+    ['filesystem', 'lun'].includes(kindOf(each)) ? each : scriptedBy(each, 'filesystem'),
+  );
+}
+
 function dataFoldersOf(configuration: Configuration): { folder: string; at: Place }[] {
-  const mounts = resourcesOf(configuration, 'filesystem').map(mountPointOf);
+  const mounts = allMountsOf(configuration).map(mountPointOf);
   const exported = exportsOf(configuration).filter(({ directory, options }) => {
     const isWritable = options.findLast((each) => /^r[ow]$/.test(each)) === 'rw';
     // Such an export only leads clients to the mounts below it.
@@ -123,8 +135,8 @@ function traceFolder(
     const target = join(valueOf(symlink.params, 'target') ?? '', inside);
     return below(folder, traceFolder(configuration, target, symlink.at, [...passed, symlink]));
   }
-  const [mount] = all
-    .filter((each) => kindOf(each) === 'filesystem' && isBelow(folder, mountPointOf(each)))
+  const [mount] = allMountsOf(configuration)
+    .filter((each) => !passed.includes(each) && isBelow(folder, mountPointOf(each)))
     .sort((a, b) => mountPointOf(b).length - mountPointOf(a).length);
   if (mount === undefined) {
     const end: End = all.some(isUnknownStorage) ? { kind: 'elsewhere' } : { kind: 'outside-mounts', folder };

@@ -1,6 +1,6 @@
 import type { Configuration, Resource } from '../../cluster.ts';
 import type { DrbdResource } from '../../formats/drbd.ts';
-import { kindOf, minorOf, resourcesOf } from '../../resources.ts';
+import { kindOf, minorOf, resourcesOf, scriptedBy } from '../../resources.ts';
 import { valueOf } from '../../source.ts';
 
 /**
@@ -44,10 +44,13 @@ export function drbdResourceOn({ drbd }: Configuration, device: string): DrbdRes
 /** Returns the cluster resources that may promote a DRBD device. */
 export function promotersOf(configuration: Configuration, device = ''): Resource[] {
   const name = drbdResourceName(configuration, device);
-  const disks = resourcesOf(configuration, 'drbd');
-  if (name === undefined) return isDrbdDevice(device) ? disks : [];
+  if (name === undefined && !isDrbdDevice(device)) return [];
   // drbddisk without an argument promotes all DRBD resources.
-  return disks.filter(({ params }) => [name, 'all'].includes(valueOf(params, 'drbd_resource') ?? 'all'));
+  const promotesIt = ({ params }: Resource): boolean =>
+    name === undefined || [name, 'all'].includes(valueOf(params, 'drbd_resource') ?? 'all');
+  return resourcesOf(configuration).filter((each) =>
+    kindOf(each) === 'drbd' ? promotesIt(each) : scriptedBy(each, 'drbd').some(promotesIt),
+  );
 }
 
 export interface LogicalVolume {

@@ -28,11 +28,27 @@ export function containerVolumesOf({ agent, params }: Resource): string[] | unde
     .map((volume) => /\b(?:source|src)=([^,]+)/.exec(volume)?.[1] ?? volume.replace(/:.*/, ''));
 }
 
+/** Returns true if the user's own script for a resource promotes or mounts something. */
+export const managesStorage = ({ ownScript }: Resource): boolean => (ownScript?.storage.length ?? 0) > 0;
+
+/**
+ * Returns the resources that may promote or mount something unseen, because lab lacks their script or cannot
+ * follow it.
+ */
+export function unreadScriptsAmong({ cib }: Configuration, resources: readonly Resource[]): Resource[] {
+  return resources.filter((each) => {
+    if (each.ownScript !== undefined) return each.ownScript.unchecked.length > 0;
+    const isStockAgent = Array.isArray(cib?.knownParams[each.agent]);
+    return keepsData(each) === 'unknown' && !isStockAgent && !each.agent.startsWith('script:');
+  });
+}
+
 /**
  * Returns whether a resource stores data. Web servers, and containers without a volume, are assumed to store
  * none.
  */
 export function keepsData(resource: Resource): 'yes' | 'no' | 'unknown' {
+  if (managesStorage(resource)) return 'yes';
   const kind = kindOf(resource);
   const isNetworkOnly = ['address', 'ping', 'portblock', 'fence', 'apache', 'nginx'].includes(kind);
   if (isNetworkOnly || agentsWithoutData.test(resource.type)) return 'no';
@@ -54,7 +70,9 @@ export function selfReplicating(configuration: Configuration): Resource[] {
   const all = resourcesOf(configuration).filter(
     (each) => kindOf(each) !== 'drbd' && keepsData(each) !== 'no',
   );
-  const hasStorage = all.some((each) => kindOf(each) === 'filesystem' || isUnknownStorage(each));
+  const hasStorage = all.some(
+    (each) => kindOf(each) === 'filesystem' || isUnknownStorage(each) || managesStorage(each),
+  );
   return all.filter((each) => isPromotable(each) || (!hasStorage && database.test(each.type)));
 }
 

@@ -1,5 +1,15 @@
 import type { Configuration, Resource } from '../../cluster.ts';
-import { isBelow, isInPlainClone, isPromotable, kindOf, resourcesOf, serviceKinds } from '../../resources.ts';
+import {
+  allMountsOf,
+  ownerOf,
+  isBelow,
+  isInPlainClone,
+  isPromotable,
+  kindOf,
+  resourcesOf,
+  scriptedBy,
+  serviceKinds,
+} from '../../resources.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import { mountPointOf, usualFolders } from './chain.ts';
 import { activatorsOf, deviceOf, promotersOf, unnamedStorageOf } from './devices.ts';
@@ -18,7 +28,9 @@ export interface Need {
  */
 export function storageNeedsOf(configuration: Configuration): Map<Resource, Need[]> {
   const all = resourcesOf(configuration);
-  const mounts = resourcesOf(configuration, 'filesystem');
+  const mounts = allMountsOf(configuration);
+  const ownersOf = (some: readonly Resource[]): Resource[] =>
+    some.map((each) => ownerOf(configuration, each));
   const usedGroups = all.flatMap((each) => activatorsOf(configuration, deviceOf(each)));
   const unusedDisks = unnamedStorageOf(configuration).filter((each) => kindOf(each) === 'drbd');
   const needs = (resource: Resource): Need[] => {
@@ -35,18 +47,22 @@ export function storageNeedsOf(configuration: Configuration): Map<Resource, Need
     const parentMounts = mounts.filter(
       (each) =>
         mountPointOf(each) !== '/' &&
+        ownerOf(configuration, each) !== resource &&
         !(kind === 'filesystem' && mountPointOf(each) === mountPointOf(resource)) &&
         paths.some((path) => isBelow(path, mountPointOf(each))),
     );
     const sure = [
       promotersOf(configuration, device),
+      ...scriptedBy(resource, 'filesystem')
+        .map((mount) => promotersOf(configuration, deviceOf(mount)))
+        .filter((promoters) => !promoters.includes(resource)),
       activatorsOf(configuration, device),
       usedGroups.includes(resource) ? unusedDisks : [],
-      ...groupBy(parentMounts, mountPointOf).values(),
+      ...[...groupBy(parentMounts, mountPointOf).values()].map(ownersOf),
     ].filter(({ length }) => length > 0);
     if (sure.length > 0) return sure.map((anyOf) => ({ anyOf, isSure: true }));
     const usesMounts = serviceKinds.includes(kind) && kind !== 'export' && kind !== 'target';
-    const likelyMounts = usesMounts ? mounts.filter((each) => !isInPlainClone(each)) : [];
+    const likelyMounts = usesMounts ? ownersOf(mounts).filter((each) => !isInPlainClone(each)) : [];
     const likelyDisks = /^(?:\/dev\/|-[LU]|LABEL|UUID)/.test(device ?? '') ? unusedDisks : [];
     const likely = device === undefined ? likelyMounts : likelyDisks;
     return likely.length === 0 ? [] : [{ anyOf: likely, isSure: false }];

@@ -20,6 +20,7 @@ export async function plannedTwin(tools: Tools, files: Files, set: Settings = {}
   const written = steps.filter((step) => step.kind === 'file');
   return {
     cluster,
+    title: plan.title,
     options: own.twin ?? {},
     settings,
     standIns: plan.introduction.join('\n'),
