@@ -2,7 +2,7 @@ import { powerOff } from '../lab/faults/power-off.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 /** Time allowed for both boots, the wait for the peer and the takeover, on emulated machines. */
-const downMs = 240_000;
+const restartMs = 240_000;
 
 export const bothServersDown = usualScenario({
   name: 'both-servers-down',
@@ -12,6 +12,7 @@ export const bothServersDown = usualScenario({
   needs: ['power'],
 
   async run(stage, first, second) {
+    const downMs = restartMs + (stage.faultTargets().bootDelayMs ?? 0);
     const powerCut = powerOff();
     const otherPowerCut = powerOff();
 

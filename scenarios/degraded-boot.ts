@@ -5,7 +5,7 @@ import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 /** Time allowed for the boot and the start of all services, on an emulated machine. */
-const bootMs = 120_000;
+const machineBootMs = 120_000;
 
 export const degradedBoot = usualScenario({
   name: 'degraded-boot',
@@ -15,7 +15,8 @@ export const degradedBoot = usualScenario({
   unsuited: skipIfNoFaultTargets,
 
   async run(stage, server, peer) {
-    const { bootAlone, fences } = stage.faultTargets();
+    const { bootAlone, fences, bootDelayMs = 0 } = stage.faultTargets();
+    const bootMs = machineBootMs + bootDelayMs;
     const peerPowerLoss = powerOff();
     const powerLoss = powerOff();
     await loseReplica(stage, peerPowerLoss, peer, { name: 'loss', title: `${peer} has no power` });

@@ -19,7 +19,7 @@ export const quorumDeviceLoss = usualScenario({
   ),
 
   async run(stage, server) {
-    const { quorumDevice = '', bootAlone } = stage.faultTargets();
+    const { quorumDevice = '', bootAlone, bootDelayMs = 0 } = stage.faultTargets();
     const devicePowerLoss = powerOff();
     const powerLoss = powerOff();
     await stage.window(
@@ -32,7 +32,7 @@ export const quorumDeviceLoss = usualScenario({
     );
     // With SBD, the survivor resets itself, and after its boot it waits for its peer for up to
     // `bootAlone.waitMs`.
-    const withoutQuorumMs = aloneMs + bootsMs + bootAlone.waitMs;
+    const withoutQuorumMs = aloneMs + bootsMs + bootDelayMs + bootAlone.waitMs;
     await stage.window(
       {
         name: 'failover',

@@ -23,13 +23,13 @@ export const staleStandby = usualScenario({
   unsuited: skipIfNoReplicatedWrites,
 
   async run(stage, server, standby) {
-    const { replication, bootAlone } = stage.faultTargets();
+    const { replication, bootAlone, bootDelayMs = 0 } = stage.faultTargets();
     const cut = portCut(replication.tcpPort);
     const powerLoss = powerOff();
     await loseReplica(stage, cut, standby, { name: 'cut', title: `${standby} is cut off from replication` });
     await stage.observe(unreplicatedMs);
 
-    const outageMs = withoutPowerMs + bootMs + bootAlone.waitMs;
+    const outageMs = withoutPowerMs + bootMs + bootDelayMs + bootAlone.waitMs;
     await stage.window(
       {
         name: 'loss',

@@ -8,6 +8,7 @@ import { runOf } from '../explain/evidence/run.ts';
 import { lockCauseOf } from '../explain/harms/lost-lock.ts';
 import { lossCauseOf } from '../explain/harms/lost-writes.ts';
 import { outagesOf } from '../explain/outages.ts';
+import { fencingsInReturn } from '../results/events/mutual-fencing.ts';
 import { isCrash } from '../results/events/fault-effects.ts';
 
 /** A working cluster reacts to a failure within this time of detecting it. */
@@ -162,18 +163,10 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
       ? !facts.wasFencingTried && !isOverridden(facts, /-enabled=/) && 'both servers were active'
       : facts.all('fence-asked').length === 0 && notFenced(facts, about),
   'fence-delay-eats-timeout': notFenced,
-  // Count it as a race if the servers fence each other within 2 s, because neither can have rebooted in
-  // between.
   'fence-race': (facts) =>
     !isOverridden(facts, /delay\w*=/) &&
-    facts
-      .all('fenced')
-      .some((one, _, each) =>
-        each.some(
-          ({ node, atMs }) => node === one.subject && node !== one.node && Math.abs(atMs - one.atMs) < 2000,
-        ),
-      ) &&
-    'the servers fenced each other',
+    fencingsInReturn(facts.record.events).length > 0 &&
+    'both servers went down',
   'sbd-without-majority': survivorReset,
   'watchdog-before-vote': survivorReset,
   votes: ({ isStranded, crashed = '', during }) =>

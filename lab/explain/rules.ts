@@ -16,7 +16,7 @@ import {
   suspendedWrites,
   waitsForReplica,
 } from './rules/drbd.ts';
-import { failedFencing, slowFencing } from './rules/fencing.ts';
+import { failedFencing, mutualFencing, slowFencing } from './rules/fencing.ts';
 import { lastingFault, slowDisk } from './rules/injected-faults.ts';
 import {
   changedExport,
@@ -71,6 +71,7 @@ export const rules = {
   'planned-restart': plannedRestart,
   'slow-action': slowAction,
   'failed-fencing': failedFencing,
+  'mutual-fencing': mutualFencing,
   'slow-fencing': slowFencing,
   'failed-check': failedCheck,
   'fault-state': faultState,

@@ -1,4 +1,5 @@
 import type { Configuration, Resource } from './cluster.ts';
+import { fenceMethodOf } from './fence-agents.ts';
 import {
   devicesMeantFor,
   devicesThatCanFence,
@@ -41,10 +42,8 @@ function usesNodeName(device: Resource, node: string): boolean {
   return needsMachineName(device) && !isMapped && !namesMachine;
 }
 
-function onlyPretends({ type, params }: Resource): boolean {
-  const mode = valueOf(params, 'mode', 'type') ?? 'pass';
-  return type === 'null' || (type === 'fence_dummy' && ['pass', 'file'].includes(mode));
-}
+const onlyPretends = (device: Resource): boolean =>
+  isUnreliableFenceAgent(device.type) && fenceMethodOf(device) === 'pretends';
 
 /** @param nodes all nodes; by default those that the cluster manager lists */
 export function fenceOutcomeOf(

@@ -25,6 +25,8 @@ export interface FaultTargets {
   fences: boolean;
   /** Returns the fencing levels of a server in order. Absent if the only level is the lab's power switch. */
   fenceLevels?: (victim: string) => readonly FenceLevel[];
+  /** How much longer than a virtual machine a server takes to boot. */
+  bootDelayMs?: number;
   /** The helper node that runs the quorum device. */
   quorumDevice?: string;
   /**

@@ -68,6 +68,7 @@ export interface Manager extends ManagerFacts {
     | 'quorumDevice'
     | 'sbd'
     | 'bootAlone'
+    | 'bootDelayMs'
     | 'moves'
   >;
   /** How long a server that has booted needs to become a member. */

@@ -11,6 +11,7 @@ import type { ClusterModel, Manager, ServiceModel, Volume, ReplicaReader } from 
 import { addressPart, mountPart, portPart } from '../model/parts.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
 import type { Design, TestedService } from './design.ts';
+import { withSlowBoot } from './fencing/slow-boot.ts';
 import { mountPointsOf, type Layout } from './layout.ts';
 import type { ManagerDesign } from './manager.ts';
 import { serverNamed } from './servers.ts';
@@ -44,7 +45,7 @@ export function modelOf(design: Design, settings: Settings): ClusterModel {
  * uses.
  */
 function managerOf({ manager, servers, topology }: Design, settings: Settings): Manager {
-  const model = manager.model(settings);
+  const model = withSlowBoot(manager.model(settings), settings);
   return {
     ...model,
     networks: { ...model.networks, ...(topology.serialLines && { serialLine: true }) },

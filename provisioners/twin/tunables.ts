@@ -12,13 +12,13 @@ import { secretStandIn } from '../../lab/util/text/secrets.ts';
 import {
   allEditions,
   millisecondsBetween,
-  oneOf,
   secondsBetween,
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
 import { autoFailbackSetting, timeSettings } from '../parts/heartbeat/settings.ts';
 import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 import { defaultTokenMs, quorumDeviceDefaults } from '../../lab/software/corosync/timers.ts';
+import { bootSetting, powerSwitchSettings, secondsUntilFenced } from './fencing/settings.ts';
 
 /** A value in the user's files that is exposed as a setting, so that --set and lab sweep can change it. */
 export interface Tunable {
@@ -39,7 +39,7 @@ export const untunableOptions =
 
 export function tunablesOf(configuration: Configuration): Tunable[] {
   const readersByManager = {
-    heartbeat: [heartbeatTunables],
+    heartbeat: [heartbeatTunables, heartbeatFencingTunables],
     keepalived: [keepalivedTunables],
     pacemaker: [corosyncTunables, quorumDeviceTunables, pacemakerTunables, fencingTunables],
   };
@@ -99,7 +99,7 @@ function milliseconds(name: string, description: string, fallback: number, optio
 }
 
 function seconds(name: string, description: string, fallback: number, option?: Option): Tunable {
-  const setting = { name, description, unit: 's', schema: wholeSecondsBetween(Math.min(1, fallback), 3600) };
+  const setting = { name, description, unit: 's', schema: wholeSecondsBetween(1, 3600) };
   return tunable(withDefault(setting, secondsOf(option?.value ?? String(fallback))), option);
 }
 
@@ -188,20 +188,18 @@ function quorumDeviceTunables(configuration: Configuration): Tunable[] {
   ];
 }
 
+function heartbeatFencingTunables(configuration: Configuration): Tunable[] {
+  if (optionOf(configuration.haCf, 'stonith', 'stonith_host') === undefined) return [];
+  const deadtime = secondsOf(valueOf(configuration.haCf, 'deadtime') ?? '30');
+  return [...powerSwitchSettings([]), bootSetting(deadtime)].map((setting) => tunable(setting));
+}
+
 function fencingTunables(configuration: Configuration): Tunable[] {
   const sbd = sbdOf(configuration);
   const switches = resourcesOf(configuration, 'fence').filter((each) => !isSbdDevice(each));
-  const powerSwitchTunables = [
-    seconds('fence.actSeconds', 'How long a fence device takes to cut the power.', 0),
-    seconds('fence.answerSeconds', 'How long a fence device takes to answer after it has cut the power.', 0),
-    tunable({
-      name: 'fence.failing',
-      description: 'A fence device that always fails.',
-      defaults: allEditions('none'),
-      schema: oneOf('none', 'all', ...switches.map(({ id }) => id)),
-    }),
-  ];
-  if (sbd === undefined) return powerSwitchTunables;
+  const powerSwitchTunables = powerSwitchSettings(switches).map((setting) => tunable(setting));
+  const boot = tunable(bootSetting(secondsUntilFenced(configuration)));
+  if (sbd === undefined) return [...powerSwitchTunables, boot];
   const msgwait = 2 * Number(sbd.watchdog?.value ?? defaultWatchdogSeconds);
   const watchdogHelp = 'A server resets itself if SBD does not feed the watchdog for this long.';
   const msgwaitHelp = 'After this time, a server counts as fenced; it should be twice the watchdog timeout.';
@@ -209,6 +207,7 @@ function fencingTunables(configuration: Configuration): Tunable[] {
     seconds('sbd.watchdogTimeout', watchdogHelp, defaultWatchdogSeconds, sbd.watchdog),
     ...(sbd.disks.length === 0 ? [] : [seconds('sbd.msgwait', msgwaitHelp, msgwait, sbd.msgwait)]),
     ...(switches.length === 0 ? [] : powerSwitchTunables),
+    boot,
   ];
 }
 

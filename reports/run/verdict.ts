@@ -108,7 +108,7 @@ function resultSentences(record: RunRecord): string[] {
 const isDataSafe = (record: RunRecord): boolean => !hasLoss(record.clients) && twoActiveSeconds(record) === 0;
 
 /** The checks that fail as a consequence of an outage. */
-const outageChecks = ['no-failed-operation', 'served-when-owed', 'service-returns'];
+const outageChecks = ['no-failed-operation', 'no-mutual-fencing', 'served-when-owed', 'service-returns'];
 
 /**
  * Unless data is in danger, a summary begins with the stall if that has failed the run, or if its sentence

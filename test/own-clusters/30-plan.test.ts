@@ -465,7 +465,7 @@ describe('the plan of a twin', () => {
     const files = edited(pacemaker, 'crm.txt', /$/, 'primitive dump stonith:fence_kdump params timeout=30\n');
     expect(
       (await planOf(files, 'fence.actSeconds=4', 'fence.failing=ipmi2'))('db-1', '/etc/lab-fence'),
-    ).to.equal('* actSeconds=4\nipmi1\nipmi2 fails=1\ndump actSeconds=30 fails=1\n');
+    ).to.equal('* actSeconds=4\nipmi1 offThenOn=1\nipmi2 offThenOn=1 fails=1\ndump actSeconds=30 fails=1\n');
   });
 
   it('gives the second server of keepalived a lower priority', async () => {

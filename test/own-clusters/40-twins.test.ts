@@ -104,7 +104,7 @@ describe('hard-halt on twins [long]', () => {
       'address',
       'reconnect',
     ]);
-    expect(pacemaker.phases[1]?.seconds).to.be.at.least(4);
+    expect(pacemaker.phases[1]?.seconds).to.be.at.least(4 + 3);
     expect(pacemaker.phases[1]?.governedBy).to.equal('ipmi1.delay=4 (crm.txt:13)');
   });
 

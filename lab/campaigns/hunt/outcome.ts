@@ -1,4 +1,5 @@
 import { faultsProven } from '../../checks/faults-proven.ts';
+import { noMutualFencing } from '../../checks/no-mutual-fencing.ts';
 import { serviceReturns } from '../../checks/service-returns.ts';
 import { digestOf } from '../../results/digest.ts';
 import { faultsWindow, stepsEndedMs } from '../../results/clients/final-repair.ts';
@@ -38,11 +39,16 @@ const checkByViolation: Record<Violation['kind'], string> = {
   'needs-operator': 'redundancy-restored',
 };
 
+/** Further checks whose failure counts as a violation. */
+const violationByCheck: Record<string, Violation['kind']> = {
+  [cameToRest.name]: 'needs-operator',
+  [noMutualFencing.name]: 'no-service',
+};
+
 const failureIn = ({ checks }: RunRecord, kind: Violation['kind']): string | undefined =>
   checks.find(
     ({ name, verdict }) =>
-      verdict === 'fail' &&
-      (name === checkByViolation[kind] || (name === cameToRest.name && kind === 'needs-operator')),
+      verdict === 'fail' && (name === checkByViolation[kind] || violationByCheck[name] === kind),
   )?.message;
 
 /** A step that is timed relative to an event runs this long before or after the event. */

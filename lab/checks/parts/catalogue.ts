@@ -101,6 +101,12 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     unknownIf: 'your scenario lists this check, and no events were recorded',
     judges: everyRunIfProblem,
   },
+  'no-mutual-fencing': {
+    question: 'Did every fencing race have a survivor?',
+    failsIf: 'two servers switched each other off',
+    unknownIf: 'your scenario lists this check, and no events were recorded',
+    judges: everyRunIfProblem,
+  },
   'own-client-works': {
     question: 'Did [your own client](own-client.md) keep working?',
     failsIf:

@@ -1,5 +1,6 @@
 import { inSeconds } from '../../results/figures.ts';
 import { reasonOf } from '../../software/log-lines.ts';
+import { fencingsInReturn } from '../../results/events/mutual-fencing.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
 import { after, before, between, lastMs, longWaitMs, nextMs, promotion } from '../evidence/events.ts';
@@ -90,6 +91,24 @@ function secondLevel(server: string, { fromMs, toMs }: Pick<Claim, 'fromMs' | 't
   const wasTried = between(stall, fromMs, toMs, { shows: 'fence-refused' }).some(namesFenceDevice);
   return wasTried ? secondFencingLevel(server) : missingFenceDevice(server);
 }
+
+/** Both requests have reached their devices before either server is off. Nothing runs until one is back. */
+export function mutualFencing(stall: Stall): Claim[] {
+  return fencingsInReturn(stall.events)
+    .filter(({ atMs }) => atMs > stall.startMs - longWaitMs && atMs < stall.endMs)
+    .map((event) => ({
+      fromMs: event.atMs,
+      toMs: nextMs(stall, event.atMs + longWaitMs, promotion, {
+        kind: ['resource-starting', 'takeover-begun'],
+      }),
+      strength: 'stated',
+      because: `${listOf(event)} fence each other`,
+      event,
+      setting: settingsOf(stall, ['fence.bootSeconds']),
+    }));
+}
+
+const listOf = ({ node, subject }: TimelineEvent): string => [node, subject].sort().join(' and ');
 
 /** A fence device, or a delay before it, usually needs no more than this. */
 const usualFencingMs = 30_000;

@@ -6,6 +6,7 @@ import type { Run } from '../evidence/run.ts';
 import { citeLines, settingOf } from '../evidence/settings.ts';
 import { nextDownMs, serverAt, servingAt, stateAt } from '../evidence/states.ts';
 import type { Describer, Describers } from './story-line.ts';
+import { fencingsInReturn } from '../../results/events/mutual-fencing.ts';
 import type { FaultEffects } from '../../results/events/fault-effects.ts';
 
 const powerWords: Record<NonNullable<FaultEffects['power']>, { begins: string; ends?: string }> = {
@@ -16,7 +17,11 @@ const powerWords: Record<NonNullable<FaultEffects['power']>, { begins: string; e
   frozen: { begins: 'is paused', ends: 'resumes' },
 };
 
-const faultInjected: Describer = ({ node, effects, text }) => {
+const faultInjected: Describer = ({ node, effects, text, atMs }, run) => {
+  // This is how lab starts a server that fencing has left off.
+  const last = before(run, atMs, { kind: ['fenced', 'powered-on', 'peer-active'], subject: node });
+  const isOff = last?.action === 'off' && serverAt(run, node, atMs - 1)?.power === 'down';
+  if (effects?.power === 'off' && isOff) return undefined;
   const words = effects?.power && powerWords[effects.power];
   return {
     text: words === undefined ? `the fault “${text}” begins` : `${node} ${words.begins}`,
@@ -85,7 +90,17 @@ const peerDead: Describer = ({ node, subject, atMs }, run) => {
   };
 };
 
-const fenced: Describer = ({ node, subject, atMs }, run) => {
+const fenced: Describer = ({ node, subject, atMs, action }, run) => {
+  const inReturn = fencingsInReturn(run.events);
+  if (inReturn.some((each) => each.node === node && each.atMs === atMs)) {
+    const result = action === 'off' ? 'stays off' : 'reboots';
+    const text = `${node} fences ${subject} too, because its request had reached the device; ${subject} ${result}`;
+    return { text, category: 'serious', endsRunningServer: true };
+  }
+  // The first of two such fencings is no routine step either.
+  const next = after(run, atMs, { kind: 'fenced', node: subject, subject: node });
+  if (next !== undefined && inReturn.includes(next))
+    return { text: `${node} fences ${subject}`, category: 'trouble', endsRunningServer: true };
   const state = stateAt(run, atMs);
   const victim = state.servers[subject];
   const isRunning = victim?.power === 'up';

@@ -14,11 +14,17 @@ export const fenceAgentPath = '/usr/sbin/fence_lab';
 
 /** How the fence agent imitates a real device. */
 export interface FenceBehaviour {
-  /** The delay before the agent cuts the power, or fails. */
+  /** How long the device takes to cut the power, or to fail. */
   actSeconds?: number;
   /** The additional delay before the agent reports the result. */
   answerSeconds?: number;
   fails?: boolean;
+  /** A reboot is two commands, so a server stays off if its peer dies between them. */
+  offThenOn?: boolean;
+  /** The device logs in to the server that it fences, and fails if that server does not answer. */
+  logsIn?: boolean;
+  /** The device reports success without switching anything; with `logsIn`, only if the login fails. */
+  pretends?: boolean;
 }
 
 /**

@@ -41,8 +41,11 @@ async function main(configPath: string | undefined): Promise<void> {
   const time = config.gates === undefined ? undefined : startVirtualTime(config, config.gates, log);
   const fabric = createSwitch(config, log, time === undefined ? Math.random : repeatableRandom());
   const monitors = new Map(config.powerSwitch.map(({ node, monitor }) => [node, join(directory, monitor)]));
-  const fencing = createFenceQueue([...monitors.keys()], log, (node, action) =>
-    (time?.pressPower ?? pressPower)(monitors.get(node) ?? '', node, action),
+  const fencing = createFenceQueue(
+    [...monitors.keys()],
+    log,
+    (node, action) => (time?.pressPower ?? pressPower)(monitors.get(node) ?? '', node, action),
+    time?.schedule,
   );
   const shared: ControlState = { fabric, fencing, config, captures: new Map(), lastCapture: 0, time };
   const clients = new Set<Socket>();

@@ -6,9 +6,9 @@ import { differentSecrets, missingCopies, serversDiffer } from './servers-differ
 import { brokenChains } from './data/broken-chains.ts';
 import { asyncDatabases } from './data/own-replication.ts';
 import { earlyAcknowledgement, oneReplica } from './durability.ts';
+import { fenceRace } from './fence-race.ts';
 import {
   fenceDelayTooLong,
-  fenceRace,
   sameController,
   sbdWithoutMajority,
   skipsFencing,

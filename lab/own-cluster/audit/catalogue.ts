@@ -18,7 +18,8 @@ const entries = {
     source: 'ClusterLabs/pacemaker, pull request 3082',
   },
   'fence-race': {
-    finds: 'two servers can fence each other at the same moment',
+    finds: 'two servers can fence each other, because neither has a head start longer than the device needs',
+    scenario: 'fencing-race',
     source: 'pacemaker-fenced(7), pcmk_delay_base',
   },
   'forced-promotion': {

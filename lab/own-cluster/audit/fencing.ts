@@ -1,6 +1,5 @@
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
 import {
-  delaySecondsFor,
   devicesThatCanFence,
   fencingLevelsOf,
   isFencingOff,
@@ -96,58 +95,6 @@ export const skipsFencing: Rule = (configuration) =>
         remedy: `Remove ${name}.`,
       }),
     );
-
-export const fenceRace: Rule = (configuration) => {
-  const nodes = clusterMembersOf(configuration).map(({ name }) => name);
-  // Devices that use disk reservations are left out: only one server can win, so there is no race.
-  const powerDevices = resourcesOf(configuration, 'fence').filter(
-    ({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type),
-  );
-  // The race is decided in the first fencing level that can switch a server off, so the devices of later
-  // levels are left out too.
-  const hasPowerDevice = (level: string[]): boolean => powerDevices.some(({ id }) => level.includes(id));
-  const fallbacks = nodes.flatMap((node) =>
-    fencingLevelsOf(configuration, node).filter(hasPowerDevice).slice(1).flat(),
-  );
-  const racingDevices = powerDevices.filter(({ id }) => !fallbacks.includes(id));
-  // A race takes two devices, or a single one that can fence both servers.
-  const targetsOf = (device: Resource): string[] =>
-    nodes.filter(
-      (node) => hasPlaceholder(node) || devicesThatCanFence(configuration, node, nodes).includes(device),
-    );
-  const deviceToDelay =
-    racingDevices[1] ?? racingDevices.find((device) => targetsOf(device).length === nodes.length);
-  const canBothFence =
-    (isOn(valueOf(corosyncOf(configuration)?.options, 'quorum.two_node')) &&
-      !quorumDeviceOf(configuration)) ||
-    (nodes.length === 2 && valueOf(configuration.cib?.properties, 'no-quorum-policy') === 'ignore');
-  if (deviceToDelay === undefined || !canBothFence || !usesFencing(configuration)) return [];
-  const hasAny = (pattern: RegExp): boolean =>
-    racingDevices.some(({ params }) =>
-      params.some(({ name, value }) => pattern.test(name) && /[1-9]/.test(value)),
-    );
-  if (hasAny(/^pcmk_delay_max$/) || /[1-9]/.test(priorityDelayOf(configuration)?.value ?? '')) return [];
-  // Fixed delays decide the race only if they differ between the servers.
-  const fixedDelays = racingDevices.flatMap((device) =>
-    (nodes.length > 0 ? targetsOf(device) : ['']).map(
-      (node) =>
-        delaySecondsFor(node, valueOf(device.params, 'delay')) +
-        delaySecondsFor(node, valueOf(device.params, 'pcmk_delay_base')),
-    ),
-  );
-  const [seconds = 0] = fixedDelays;
-  if (fixedDelays.some((each) => each !== seconds)) return [];
-  // A delay such as `node1:5s` comes out as 0 if no node is called node1. The names may have been anonymised,
-  // so report no race.
-  if (seconds === 0 && hasAny(/^(?:delay|pcmk_delay_base)$/)) return [];
-  const delay = racingDevices.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
-  return finding('fence-race', 'warning', deviceToDelay.at, {
-    message: `Each server fences the other ${seconds === 0 ? 'without a delay' : `after the same delay of ${seconds} s`}.`,
-    consequence: 'When they lose contact, both can be switched off at once.',
-    remedy: `Set ${delay} on ${deviceToDelay.id} only, to ${seconds + 5} s for example. Alternatively, set priority-fencing-delay and give a resource a priority.`,
-    set: [`${deviceToDelay.id}.${delay}=${seconds + 5}s`],
-  });
-};
 
 export const fenceDelayTooLong: Rule = (configuration) => {
   const properties = configuration.cib?.properties ?? [];

@@ -6,6 +6,7 @@ import { neverTwoActive } from '../../checks/never-two-active.ts';
 import { noAcknowledgedWriteLost } from '../../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../../checks/no-kernel-crash.ts';
+import { noMutualFencing } from '../../checks/no-mutual-fencing.ts';
 import { serviceReturns } from '../../checks/service-returns.ts';
 import { serviceStays } from '../../checks/service-stays.ts';
 import { stallWhenOwed } from '../../checks/stall-when-owed.ts';
@@ -50,7 +51,7 @@ export function judgeRun(
 }
 
 /** A failure of one of these checks is harm that has happened, however the scenario ends afterwards. */
-const harmChecks = [...commonChecks, neverTwoActive, noKernelCrash, serviceStays];
+const harmChecks = [...commonChecks, neverTwoActive, noKernelCrash, noMutualFencing, serviceStays];
 
 /**
  * Judges a run whose scenario was ended by a command that failed, e.g. a repair. It fails if harm is proven, or
@@ -120,9 +121,9 @@ function withStandardResults(record: RunRecord, ofScenario: readonly CheckResult
     ...standardChecksOf(record),
     ...(hasUncheckedLimit ? [stallWithinBudget] : []),
   ]);
-  // List the next two checks only if they find something. Older records lack the events they need, so a pass
+  // List the next three checks only if they find something. Older records lack the events they need, so a pass
   // would mislead.
-  const crash = judgeAlso([noKernelCrash]).filter(({ verdict }) => verdict === 'fail');
+  const crash = judgeAlso([noKernelCrash, noMutualFencing]).filter(({ verdict }) => verdict === 'fail');
   const notAtRest = unlessPassed(cameToRest);
   const isOutageReported = ofScenario.some(
     ({ name, verdict }) => verdict === 'fail' && outageChecks.includes(name),

@@ -27,7 +27,7 @@ export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
   readonly results: FaultResult[];
   /**
    * Heals what is still broken, the last fault first. Errors are only logged, so that every fault is tried.
-   * Safe to call twice.
+   * With `waitUntilHealed`, it also starts the servers that fencing has left off. Safe to call twice.
    */
   readonly healAll: (options?: { waitUntilHealed?: boolean }) => Promise<void>;
   /**
@@ -70,6 +70,10 @@ export function stageFaults(
     }
     await lab.reachable(node, bootTimeoutMs, signal);
   };
+
+  const isFencedOff = (node: string): boolean =>
+    watch.state.servers[node]?.power === 'down' &&
+    journal.events.findLast(({ kind, subject }) => kind === 'fenced' && subject === node)?.action === 'off';
 
   const heal = async (entry: ActiveFault): Promise<void> => {
     const { fault, context } = entry;
@@ -188,6 +192,13 @@ export function stageFaults(
         }
       }
       if (!waitUntilHealed) active.length = 0;
+      else
+        for (const node of Object.keys(watch.state.servers).filter(isFencedOff))
+          await log
+            .step(`switch ${node} on`, () => ensureRunning(node))
+            .catch((error: unknown) => {
+              log.warn(`cannot switch ${node} on: ${messageOf(error)}`);
+            });
     },
   };
 }

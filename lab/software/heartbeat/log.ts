@@ -13,6 +13,7 @@ const meanings: Meanings = [
   { pattern: /\bStatus update for node (?<subject>\S+): status active$/, kind: 'peer-active' },
   { pattern: /\bLink (?<subject>\S+) dead\.$/, kind: 'link-dead' },
   { pattern: /\bLink (?<subject>\S+) up\.$/, kind: 'link-up' },
+  { pattern: /\bHost (?<subject>\S+) not reset!/, kind: 'fence-failed' },
   { pattern: /\bAcquiring resource group: (?<subject>\S+)/, kind: 'takeover-begun' },
   { pattern: /\bReleasing resource group: (?<subject>\S+)/, kind: 'release-begun' },
   { pattern: /\bRunning \S*\/(?<subject>[^/\s]+) .*\bstart$/, kind: 'resource-starting' },

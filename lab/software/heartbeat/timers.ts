@@ -1,6 +1,7 @@
 import type { Settings, Takeover } from '../../stack.ts';
 import { numberSetting } from '../../stack/settings.ts';
 import type { Timer, Delay } from '../delay.ts';
+import { fencingTimer, type FenceDelay } from '../pacemaker/timers.ts';
 
 /** A signed heartbeat has about 200 bytes, and each byte takes ten bits on the serial line. */
 const heartbeatBits = 200 * 10;
@@ -36,6 +37,8 @@ function detectionTimer(settings: Settings): Timer {
 /** What a takeover by heartbeat depends on, in addition to the settings. */
 export interface TakeoverOptions {
   fences?: boolean;
+  /** The time that the fence device takes. */
+  fenceDelays?: readonly FenceDelay[];
   /** The number of resources in haresources beyond the usual four: address, DRBD, file system and daemon. */
   extraResourceCount?: number;
 }
@@ -67,7 +70,7 @@ const alreadyBlockedSeconds = { emulated: 10, accelerated: 3 };
 export function takeoverDelays(
   { cause, emulated }: Takeover,
   settings: Settings,
-  { fences = false, extraResourceCount = 0 }: TakeoverOptions,
+  { fences = false, fenceDelays = [], extraResourceCount = 0 }: TakeoverOptions,
   startPhases: readonly string[],
 ): Delay[] {
   const host = emulated ? 'emulated' : 'accelerated';
@@ -78,7 +81,8 @@ export function takeoverDelays(
     from: `allowance for the scripts that start resources, on ${host} machines`,
     phases: fences && cause === 'node-lost' ? ['fence', ...startPhases] : [...startPhases],
   };
-  if (cause === 'node-lost') return [detectionTimer(settings), start];
+  const fencing = fenceDelays.filter(({ seconds }) => seconds > 0).map(fencingTimer);
+  if (cause === 'node-lost') return [detectionTimer(settings), ...fencing, start];
   return [
     {
       name: 'already blocked write',

@@ -19,11 +19,19 @@ export function addressLast(settings: Settings): Advice | undefined {
   };
 }
 
-export function shorterFenceDelay({ setting, ofDevice }: FenceDelay): StoredAdvice[] {
+/** @param safeSeconds the shortest delay that decides a fencing race; undefined if the device takes no time */
+export function shorterFenceDelay(
+  { setting, seconds, ofDevice }: FenceDelay,
+  safeSeconds?: number,
+): StoredAdvice[] {
   const change = `a smaller ${setting}: the standby takes over sooner`;
   if (ofDevice !== undefined)
     return ofDevice.risk === undefined ? [] : [{ change, risk: ofDevice.risk, source: 'sbd(8)' }];
-  const risk = 'in a partition, the standby may win the fence race and cause a needless failover';
+  if (safeSeconds !== undefined && seconds <= safeSeconds) return [];
+  const risk =
+    safeSeconds === undefined
+      ? 'in a partition, the standby may win the fence race and cause a needless failover'
+      : `below ${safeSeconds} s, the servers may switch each other off in a partition`;
   return [{ change, risk, source: 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay' }];
 }
 

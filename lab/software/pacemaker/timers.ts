@@ -93,7 +93,7 @@ export function takeoverDelays(
   return [...timers, fence, start('fence', 'decide')];
 }
 
-function fencingTimer({ setting, seconds, isRandom = false, ofDevice }: FenceDelay): Timer {
+export function fencingTimer({ setting, seconds, isRandom = false, ofDevice }: FenceDelay): Timer {
   return {
     name: 'fencing delay',
     phase: 'fence',

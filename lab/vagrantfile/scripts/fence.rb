@@ -57,15 +57,30 @@ rescue StandardError => e
   "error #{e.message.split.join(" ")}"
 end
 
+# A slow device carries a request out even if its sender dies meanwhile. The agent asks for the outcome later.
+DELAYED = {}
+def accept(action, server, delay_ms)
+  DELAYED[server] = Thread.new do
+    sleep delay_ms / 1000.0
+    answer(action.sub("off-on", "reboot"), server).tap { |result| warn "#{Time.now} #{action} #{server}: #{result}" }
+  end
+  "ok accepted"
+end
+
+def reply_to(action, server, delay)
+  return accept(action, server, delay.to_i) unless delay.empty?
+  action == "outcome" && DELAYED.key?(server) ? DELAYED[server].value : answer(action, server)
+end
+
 def serve(login)
   options = %W[BatchMode=yes IdentitiesOnly=yes StrictHostKeyChecking=no UserKnownHostsFile=#{File::NULL} LogLevel=QUIET
                ConnectTimeout=20 ServerAliveInterval=5 ServerAliveCountMax=3].flat_map { |option| ["-o", option] }
   ssh = ["ssh", "-F", "none", "-tt", *options, "-i", login["private_key_path"].first, "-p", login["port"].to_s]
   IO.popen([*ssh, "#{login["username"]}@#{login["host"]}", OFFER], "r+") do |terminal|
     terminal.each_line(200) do |line|
-      next unless line.scrub =~ /\A(\w{16}) (\w+) ?(\S*)/
-      request, action, server = $1, $2, $3
-      result = answer(action, server)
+      next unless line.scrub =~ /\A(\w{16}) ([\w-]+) ?(\S*) ?(\d*)/
+      request, action, server, delay = $1, $2, $3, $4
+      result = reply_to(action, server, delay)
       warn "#{Time.now} #{action} #{server}: #{result}" unless action == "list"
       terminal.puts("#{request} #{result}")
     end
@@ -81,3 +96,4 @@ while File.identical?(lock, lock.path) && settings["servers"].any? { |server| po
   serve(settings) if power_of(File.basename(File.dirname(__dir__))) == "on"
   sleep 2
 end
+DELAYED.each_value(&:join)

@@ -86,9 +86,23 @@ sub ask {
     return $answer;
 }
 
+# Returns true if the SSH server of a host greets us within 5 s.
+sub accepts_logins {
+    my ($host) = @_;
+    require IO::Socket::INET;
+    my $greeting = eval {
+        local $SIG{ALRM} = sub { die "no answer\n" };
+        alarm 5;
+        my $socket = IO::Socket::INET->new(PeerHost => $host, PeerPort => $option{ipport} // 22);
+        $socket && <$socket>;
+    };
+    alarm 0;
+    return ($greeting // '') =~ /^SSH-/;
+}
+
 # Lines such as "ipmi1 actSeconds=5 fails=1" make it as slow or as broken as a real device. * stands for every device.
 my %behaviour;
-for my $path ('/etc/lab-fence', glob '/run/lab-fence-*') {
+for my $path ($option{settings} // '/etc/lab-fence', glob '/run/lab-fence-*') {
     open my $lines, '<', $path or next;
     while (<$lines>) {
         my ($device, @pairs) = split;
@@ -116,9 +130,27 @@ my $node = $option{port} // $option{plug} // $option{nodename};
 fail("$action of which server? port= names it") unless defined $node and $node =~ /^[a-z0-9-]+$/;
 sleep $1 if $action =~ /^(?:off|reboot)$/ and ($option{delay} // 0) =~ /^([1-9][0-9]*)/;
 %behaviour = () if $action eq 'status';
-sleep $behaviour{actSeconds} if $behaviour{actSeconds};
-fail('the device does not respond') if $behaviour{fails};
-my $state = ask("$action $node");
+my $actSeconds = $action eq 'on' ? 0 : $behaviour{actSeconds} // 0;
+if ($behaviour{fails}) {
+    sleep $actSeconds;
+    fail('the device does not respond');
+}
+my $host = $option{nodename} // $node;
+my $isReached = $behaviour{logsIn} ? accepts_logins($host) : !$behaviour{pretends};
+exit 0 if not $isReached and $behaviour{pretends};
+fail("cannot log in to $host") unless $isReached;
+
+my $state;
+if ($actSeconds > 0) {
+    # The host does the waiting, so that the power is cut even if this server dies meanwhile.
+    my $command = $action eq 'reboot' && $behaviour{offThenOn} ? 'off-on' : $action;
+    ask(sprintf '%s %s %d', $command, $node, 1000 * $actSeconds);
+    sleep $actSeconds;
+    $state = ask("outcome $node");
+}
+else {
+    $state = ask("$action $node");
+}
 sleep $behaviour{answerSeconds} if $behaviour{answerSeconds};
 fail("$node is $state") if $action =~ /^(?:on|off)$/ and $state ne $action;
 exit($action eq 'status' && $state eq 'off' ? 2 : 0);

@@ -1,3 +1,4 @@
+import { safeHeadStartSeconds } from '../../../lab/own-cluster/fence-agents.ts';
 import type { PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { type TakeoverOptions, fenceDelaysOf } from '../../../lab/software/pacemaker/timers.ts';
@@ -13,10 +14,11 @@ export function firstPhases(takeover: Takeover, settings: Settings, options: Tak
   if (cause === 'planned') return [phase('release', { on, ends })];
   const delays = fenceDelaysOf(takeover, options);
   const [delay] = delays;
+  const deviceSeconds = Number(settings['fence.actSeconds'] ?? 0);
   const delayDetails = delay && {
     setting: delay.setting,
     governedBy: `${delay.setting}=${String(settings[delay.setting] ?? delay.seconds)}`,
-    shorten: shorterFenceDelay(delay),
+    shorten: shorterFenceDelay(delay, deviceSeconds > 0 ? safeHeadStartSeconds(deviceSeconds) : undefined),
   };
   const endsOnConfirmation =
     delays.some(({ ofDevice }) => ofDevice !== undefined) && ({ on, ends: [['fence-confirmed']] } as const);

@@ -1,9 +1,11 @@
 import { optionOf, sourcesOf, valueOf, type Option } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { serialPort } from '../../parts/heartbeat/heartbeat-media.ts';
+import { standInFor } from '../fencing/power-switch.ts';
 import type { Layout } from '../layout.ts';
 import type { Server } from '../servers.ts';
 import { changedTunables, tunedText } from '../tuned-files.ts';
+import { fenceDeviceOf } from './fence-device.ts';
 
 /** The ha.cf of one server while it is being adapted. */
 interface Draft {
@@ -62,7 +64,7 @@ function adaptOption(option: Option, draft: Draft): void {
     replace(option, '', `The twin does not run ${program}.`, draft);
   if (name === 'logfacility' && value === 'none')
     replace(option, '', 'heartbeat also logs to syslog.', draft);
-  if (name.startsWith('stonith')) replace(option, '', "The lab's power switch is the fence device.", draft);
+  if (name.startsWith('stonith')) draft.lines[at.line - 1] = '';
 }
 
 /** If both servers have the same file, its ucast line names the peer on only one of them. */
@@ -79,13 +81,11 @@ function pointToPeer(option: Option, draft: Draft): void {
   );
 }
 
-function addFenceDevice({ layout, server, peer, options, lines }: Draft): void {
-  const namesThisServer = (value: string): boolean =>
-    ['*', server.host.toLowerCase()].includes(value.toLowerCase().replace(/ .*/, ''));
-  const canFence = options.some(
-    ({ name, value }) => name === 'stonith' || (name === 'stonith_host' && namesThisServer(value)),
-  );
-  if (canFence) lines.push(`stonith_host * external/lab ${layout.servers[peer].node}`);
+function addFenceDevice({ layout, server, peer, lines }: Draft): void {
+  const device = fenceDeviceOf(server);
+  if (device === undefined) return;
+  lines.push(`stonith_host * external/lab ${layout.servers[peer].node}`);
+  layout.addCaveat(device.at, `stonith: ${standInFor(device)}`);
 }
 
 function addMissingOptions({ layout, options, lines }: Draft): void {

@@ -6,12 +6,14 @@ import { condition } from '../../parts/guest/conditions.ts';
 import { wait } from '../../parts/guest/steps.ts';
 import { heartbeat } from '../../parts/heartbeat/manager.ts';
 import { timerProblems } from '../../parts/heartbeat/settings.ts';
+import { powerSwitchDelays } from '../fencing/power-switch.ts';
 import type { Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { serverNamed } from '../servers.ts';
-import { hasFenceDevice, heartbeatSteps } from './steps.ts';
 import { parseLog } from '../../../lab/software/syslog.ts';
 import { attemptsCommand, finalFailureIn, refusesToStart } from '../../../lab/software/heartbeat/log.ts';
+import { hasFenceDevice } from './fence-device.ts';
+import { heartbeatSteps } from './steps.ts';
 
 /** Detects that heartbeat has given up starting the service. */
 export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeless {
@@ -87,6 +89,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         links: [],
         log: clusterLog,
         fences: hasFenceDevice(layout),
+        fenceDelays: powerSwitchDelays(settings),
         extraResourceCount: Math.max(0, group.length - 4),
         drbdWait: {
           seconds,

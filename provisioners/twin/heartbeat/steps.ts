@@ -1,7 +1,7 @@
 import { dirname } from 'node:path/posix';
 import { wordsOf } from '../../../lab/own-cluster/formats/heartbeat.ts';
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { optionOf, sourcesOf } from '../../../lab/own-cluster/source.ts';
+import { sourcesOf } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
@@ -14,33 +14,21 @@ import {
 } from '../../parts/heartbeat/heartbeat-steps.ts';
 import { dopdSteps } from '../../parts/heartbeat/safeguards.ts';
 import { nfsResourceScript } from '../../parts/nfs/nfs-server.ts';
-import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { correctsAgents } from '../corrections.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { unitOf, reportIfReplaced, runsUnchanged } from '../own-scripts.ts';
 import { heartbeatScripts } from '../real-agents.ts';
+import { fencingSteps } from './fence-device.ts';
 import { haCfOf } from './ha-cf.ts';
 import { programOf } from '../services/known-service.ts';
 
 const program = (name: string, values?: Record<string, string>): string =>
   guestProgram(new URL(name, import.meta.url), values);
 
-export function hasFenceDevice({ configuration }: Layout): boolean {
-  return optionOf(configuration.haCf, 'stonith', 'stonith_host') !== undefined;
-}
-
 export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {
   const { servers, nodes } = layout;
   const { haCf } = layout.configuration;
-  const plugins = servers.map(({ node }, n) =>
-    file(
-      [node],
-      '/usr/lib/stonith/plugins/external/lab',
-      program('stonith-plugin.sh', { peer: servers[n === 0 ? 1 : 0].host.toLowerCase() }),
-      { mode: 0o755 },
-    ),
-  );
   return [
     ...servers.flatMap((server) => [
       file([server.node], '/etc/ha.d/ha.cf', haCfOf(layout, server, settings)),
@@ -62,7 +50,7 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
     ...dopdSteps(nodes, {
       'heartbeat.dopd': wordsOf(haCf, 'respawn').some(({ value }) => value.endsWith('/dopd')),
     }),
-    ...(hasFenceDevice(layout) ? [...fenceAgentSteps(nodes), ...plugins] : []),
+    ...fencingSteps(layout, settings),
     ...scriptSteps(layout, settings),
     ...(correctsAgents(settings) ? startClusterSteps(nodes) : [startHeartbeatStep(nodes)]),
   ];

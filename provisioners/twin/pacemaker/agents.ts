@@ -1,8 +1,10 @@
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import { fenceMethodOf } from '../../../lab/own-cluster/fence-agents.ts';
 import { isSbdDevice } from '../../../lab/own-cluster/fencing.ts';
 import { kindOf, isPromotable, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import type { Element } from '../../../lab/own-cluster/tools/element.ts';
 import { setAgent } from '../../parts/pacemaker/pacemaker-cib.ts';
+import { kdumpSeconds, standInFor } from '../fencing/power-switch.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { runsUnchanged, unitOf } from '../own-scripts.ts';
@@ -10,7 +12,7 @@ import { ocfAgents, sbdAgents, watchdogAgent } from '../real-agents.ts';
 import { dataFolderOf, postgresPrograms } from '../services/database-servers.ts';
 import { implementationOf } from '../services/iscsi-implementation.ts';
 import { sbdDisks } from '../shared-disks.ts';
-import { kdumpSeconds, powerSwitchParams } from './fence-devices.ts';
+import { powerSwitchParams } from './fence-devices.ts';
 import { pairsOf, removePairs, setPairs } from './pairs.ts';
 import { programOf } from '../services/known-service.ts';
 
@@ -102,16 +104,14 @@ function usePowerSwitch(layout: Layout, resource: Resource, primitive: Element):
   removePairs(primitive, (name) => !fenceTimingParams.test(name));
   const unfences = removePairs(primitive, (name) => name === 'provides', 'meta_attributes').length > 0;
   setPairs(setAgent(primitive, 'stonith:fence_lab'), powerSwitchParams(layout, resource));
-  const note = isKdump
-    ? 'twins write no crash dumps, so this device fails after its timeout.'
-    : `the lab's power switch replaces ${resource.type}, with your delays. It needs no network, and switches at once unless you set fence.actSeconds.`;
+  const note = standInFor(resource);
   return {
     notes: unfences
       ? [note, "the twin does not use 'provides', because a power switch cannot unfence."]
       : [note],
-    weight: isKdump || unfences ? undefined : 'routine',
+    weight: fenceMethodOf(resource) === 'power' && !unfences ? 'routine' : undefined,
     reason: 'it has no such device',
-    translated: isKdump ? [...fenceTargetParams, 'timeout'] : fenceTargetParams,
+    translated: [...fenceTargetParams, ...(isKdump ? ['timeout'] : ['method', 'livedangerously'])],
   };
 }
 

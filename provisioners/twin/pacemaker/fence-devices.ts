@@ -3,6 +3,14 @@ import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
+import {
+  behaviourOf,
+  commonBehaviour,
+  kdumpSeconds,
+  loginSeconds,
+  powerSwitchDelays,
+  succeedsOnDeadServer,
+} from '../fencing/power-switch.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
 import { fenceBehaviourLine } from '../../../lab/machines/fabric/fencing.ts';
@@ -51,24 +59,19 @@ export function powerSwitchParams(layout: Layout, device?: Resource): Record<str
   };
 }
 
-/** Returns how long fence_kdump waits for a crash kernel; undefined for other devices. */
-export function kdumpSeconds({ type, params }: Resource): number | undefined {
-  return type === 'fence_kdump' ? Number(valueOf(params, 'timeout') ?? 60) : undefined;
-}
-
 /**
  * Returns /etc/lab-fence, which sets, for each fence device, how long the lab's power switch takes and
  * whether it fails.
  */
 export function behaviourFile({ configuration }: Layout, settings: Settings): string {
-  const failing = String(settings['fence.failing'] ?? 'none');
-  const [actSeconds = 0, answerSeconds = 0] = powerSwitchDelays(settings).map(({ seconds }) => seconds);
   return [
-    fenceBehaviourLine('*', { actSeconds, answerSeconds, fails: failing === 'all' }),
-    ...resourcesOf(configuration, 'fence').map((device) => {
-      const actSeconds = kdumpSeconds(device) ?? 0;
-      return fenceBehaviourLine(device.id, { actSeconds, fails: failing === device.id || actSeconds > 0 });
-    }),
+    fenceBehaviourLine('*', commonBehaviour(settings)),
+    ...resourcesOf(configuration, 'fence')
+      .filter((device) => !isSbdDevice(device))
+      .map((device) => {
+        const isFailing = settings['fence.failing'] === device.id;
+        return fenceBehaviourLine(device.id, { ...behaviourOf(device), ...(isFailing && { fails: true }) });
+      }),
   ].join('');
 }
 
@@ -96,7 +99,7 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
     delays: devices.flatMap((device) => delaysOf(device, server, settings)),
     works: devices.every(
       (each) =>
-        kdumpSeconds(each) === undefined &&
+        succeedsOnDeadServer(each) &&
         (isSbdDevice(each) || !['all', each.id].includes(String(settings['fence.failing']))),
     ),
   }));
@@ -118,14 +121,6 @@ const watchdogExplanation = {
   risk: 'at less than twice the watchdog timeout, the lost server may still be writing when the other one takes over',
 };
 
-function powerSwitchDelays(settings: Settings): FenceDelay[] {
-  return ['fence.actSeconds', 'fence.answerSeconds'].map((setting) => ({
-    setting,
-    seconds: Number(settings[setting] ?? 0),
-    ofDevice: { why: 'the fence device takes this long' },
-  }));
-}
-
 function delaysOf(device: Resource, server: Server, settings: Settings): FenceDelay[] {
   const delayOf = (name: string): FenceDelay => {
     const setting = `${device.id}.${name}`;
@@ -143,7 +138,9 @@ function delaysOf(device: Resource, server: Server, settings: Settings): FenceDe
     return waitingFor('sbd.msgwait', Number(settings['sbd.msgwait'] ?? 0), watchdogExplanation);
   if (kdump !== undefined)
     return waitingFor(`${device.id}.timeout`, kdump, { why: 'fence_kdump waits this long for a crash dump' });
-  return [delayOf('delay'), pacemakerDelay, ...powerSwitchDelays(settings)];
+  const { logsIn = false, pretends = false } = behaviourOf(device);
+  if (logsIn) return waitingFor(device.id, loginSeconds, { why: 'the device tries this long to log in' });
+  return [delayOf('delay'), pacemakerDelay, ...(pretends ? [] : powerSwitchDelays(settings))];
 }
 
 /** Returns what delays the fencing of a server, the longest delay first. */

@@ -14,6 +14,8 @@ import { longestBanMs, pacemaker } from '../../parts/pacemaker/manager.ts';
 import { statusCommand } from '../../parts/pacemaker/pacemaker-status.ts';
 import { idleCommand, membersStep, noFailedStartCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
 import { startUnit } from '../boot-script.ts';
+import { behaviourPath } from '../fencing/power-switch.ts';
+import { slowBootSteps } from '../fencing/slow-boot.ts';
 import { plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
@@ -148,7 +150,8 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
   const units = `${quorumHelpers.length === 0 ? '' : 'corosync-qdevice.service '}pacemaker.service`;
   return [
     ...fenceAgentSteps(nodes),
-    file(nodes, '/etc/lab-fence', behaviourFile(layout, settings)),
+    file(nodes, behaviourPath, behaviourFile(layout, settings)),
+    ...(fences(settings) ? slowBootSteps(nodes, settings) : []),
     ...sbdSteps(layout, settings),
     ...quorumHelpers.map((name) =>
       run([name], 'Start the quorum device, now and at every boot', [

@@ -169,6 +169,8 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
       timer.act?.();
       changesAtQuietRound = undefined;
     }
+    // A timer may have stopped the clock.
+    if (changes !== seen) return;
     const limitNs = Math.min(endNs, timers.first()?.atNs ?? Infinity);
     const machines = readyGuests();
     const firstNs = Math.max(nowNs, Math.min(...machines.map(nextNs)));

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setLabClock } from '../../../util/time/lab-clock.ts';
 import { clockFile, type FabricConfig } from '../config.ts';
+import type { Schedule } from '../fence-channel.ts';
 import { pressPower } from '../power-switch.ts';
 import { startClockScheduler, type ClockScheduler } from './clock-scheduler.ts';
 import { createGuestLines, type GuestPort } from './guest-lines.ts';
@@ -17,6 +18,8 @@ export interface VirtualTime
   extends Pick<Participants, 'join' | 'notify'>, Pick<ClockScheduler, 'attach' | 'end'> {
   readonly clockFile: string;
   readonly pressPower: typeof pressPower;
+  /** Stops the clock after the delay, until the work is done. */
+  readonly schedule: Schedule;
   /**
    * Wraps the socket of a guest's NIC or serial port, so that its data moves in virtual time. Returns other
    * sockets as is.
@@ -64,6 +67,11 @@ export function startVirtualTime(
     join: participants.join,
     notify: participants.notify,
     pressPower: (...request) => participants.whilePaused(() => pressPower(...request)),
+    schedule: (delayMs, work) =>
+      scheduler.clock.after(delayMs, () => {
+        void participants.whilePaused(work);
+        scheduler.noteChange();
+      }),
     attach: scheduler.attach,
     open: (socketName, socket) => {
       const place = places.get(socketName);

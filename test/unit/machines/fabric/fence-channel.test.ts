@@ -30,10 +30,13 @@ describe('the fence channel', () => {
   /** What pressing does; it settles when the test says so. */
   let press: SwitchPower;
   let room: FenceQueue;
+  /** The delayed requests; the test ends their delays. */
+  let scheduled: { delayMs: number; work: () => Promise<void> }[];
 
   beforeEach(async () => {
     directory = await temporaryFolder();
     served = new Map();
+    scheduled = [];
     [log, pressed, told, servers, dialled] = [[], [], [], [], []];
     press = (_node, action) =>
       Promise.resolve({ state: action === 'off' ? 'off' : 'on', atMs: hostClock.nowMs() });
@@ -44,6 +47,7 @@ describe('the fence channel', () => {
         pressed.push(`${node} ${action}`);
         return press(node, action);
       },
+      (delayMs, work) => void scheduled.push({ delayMs, work }),
     );
     room.watch((networkEvent) => void told.push(networkEvent));
     for (const { node, channel } of powerSwitch) {
@@ -122,6 +126,8 @@ describe('the fence channel', () => {
     ['a1 off nfs03', 'a1 error there is no server nfs03 in this lab'],
     ['a1 reboot nfs02', 'a1 error nfs02 cannot fence itself'],
     ['a1 explode nfs01', 'a1 error not a request: "a1 explode nfs01"'],
+    ['a1 reboot nfs02 3000', 'a1 error nfs02 cannot fence itself'],
+    ['a1 outcome nfs01', 'a1 error nfs02 has not asked to fence nfs01'],
     ['a1 reboot', 'a1 error reboot of which server?'],
   ];
   for (const [line, answer] of refused)
@@ -163,53 +169,64 @@ describe('the fence channel', () => {
     await eventually('the answer', () => lines().length === 1);
   });
 
-  it('lets one of two servers live that shoot at each other', async () => {
+  it('carries out a request that was waiting when its sender was switched off', async () => {
     let finish: () => void = () => undefined;
-    press = () =>
-      new Promise((resolve) => {
-        finish = () => {
-          resolve({ state: 'on', atMs: hostClock.nowMs() });
-        };
-      });
+    const isFinished = new Promise<void>((resolve) => (finish = resolve));
+    press = () => isFinished.then(() => ({ state: 'on', atMs: hostClock.nowMs() }));
     const [one, other] = [await channelOf('nfs01'), await channelOf('nfs02')];
     one.say('a1 reboot nfs02\n');
     await eventually('the first press', () => pressed.length === 1);
-    // What cannot be answered is noted at once: then all before it was read.
-    other.say('b1 reboot nfs01\nb2 list\n- read\n');
-    one.say('a2 list\n- read\n');
-    await eventually(
-      'all requests to be read',
-      () => log.filter((line) => line.includes('"- read"')).length === 2,
-    );
+    other.say('b1 reboot nfs01\n');
+    await eventually('both requests', () => told.length === 2);
     finish();
-    await eventually('the answers', () => one.lines().length === 2);
-    expect(one.lines()).to.deep.equal(['a1 ok on', 'a2 ok nfs01 nfs02']);
-    expect(other.lines()).to.deep.equal([]);
-    expect(pressed).to.deep.equal(['nfs02 reboot']);
-    expect(log.join('\n')).to.include('nfs02 was powered off before its turn came');
+    await eventually('both fencings', () => room.fencings().length === 2);
+    expect(pressed).to.deep.equal(['nfs02 reboot', 'nfs01 reboot']);
   });
 
-  it('does not do what a machine asked that has ended since', async () => {
-    let finish: () => void = () => undefined;
-    press = () =>
-      new Promise((resolve) => {
-        finish = () => {
-          resolve({ state: 'on', atMs: hostClock.nowMs() });
-        };
+  describe('with a slow device', () => {
+    const endDelays = async (): Promise<void> => {
+      for (const { work } of scheduled.splice(0)) await work();
+    };
+
+    it('accepts at once, switches after the delay, and then reports the outcome', async () => {
+      const { lines, say } = await channelOf('nfs02');
+      say('a1 off nfs01 3000\na2 outcome nfs01\na3 list\n');
+      await eventually('the first answers', () => lines().length === 2);
+      expect(lines()).to.deep.equal(['a1 ok accepted', 'a3 ok nfs01 nfs02']);
+      expect([pressed, scheduled.map(({ delayMs }) => delayMs)]).to.deep.equal([[], [3000]]);
+      await endDelays();
+      await eventually('the outcome', () => lines().length === 3);
+      expect([lines()[2], pressed]).to.deep.equal(['a2 ok off', ['nfs01 off']]);
+    });
+
+    const races = [
+      ['reboot', ['nfs02 reboot', 'nfs01 reboot']],
+      ['off-on', ['nfs02 reboot', 'nfs01 off']],
+    ] as const;
+    for (const [action, expected] of races)
+      it(`lets two servers switch each other off with ${action}`, async () => {
+        await answers('nfs01', `a1 ${action} nfs02 3000\n`);
+        await answers('nfs02', `b1 ${action} nfs01 3000\n`);
+        await endDelays();
+        expect(pressed).to.deep.equal(expected);
       });
-    const [one, other] = [await channelOf('nfs01'), await channelOf('nfs02')];
-    one.say('a1 status nfs02\na2 list\n');
-    await eventually('the first press', () => pressed.length === 1);
-    other.say('b1 off nfs01\n- read\n');
-    await eventually('the request to be read', () => log.some((line) => line.includes('"- read"')));
-    const gone = eventually('the end of the channel', () => served.get('nfs02')?.closed === true);
-    other.socket.destroy();
-    await gone;
-    finish();
-    await eventually('the answers', () => one.lines().length === 2);
-    one.say('a3 list\n');
-    await eventually('the last answer', () => one.lines().length === 3);
-    expect(pressed).to.deep.equal(['nfs02 status']);
+
+    it('cuts the power although the machine of the sender has ended', async () => {
+      const { socket, say } = await channelOf('nfs02');
+      say('b1 off-on nfs01 3000\n');
+      await eventually('the request', () => scheduled.length === 1);
+      socket.destroy();
+      await eventually('the end of the channel', () => served.get('nfs02')?.closed === true);
+      await endDelays();
+      expect(pressed).to.deep.equal(['nfs01 off']);
+    });
+
+    it('reports a failure as the outcome', async () => {
+      press = () => Promise.reject(new InfrastructureError('the monitor is gone'));
+      await answers('nfs02', 'a1 reboot nfs01 1\n');
+      await endDelays();
+      expect(await answers('nfs02', 'a2 outcome nfs01\n')).to.deep.equal(['a2 error the monitor is gone']);
+    });
   });
 
   it('does not let requests pile up', async () => {

@@ -9,6 +9,16 @@ describe('a request on the fence channel', () => {
       expect(parseFenceRequest(`Q7 ${action} nfs01`)).to.deep.equal({ id: 'Q7', action, node: 'nfs01' });
   });
 
+  it('may have the delay of a slow device', () => {
+    for (const action of ['off', 'reboot', 'off-on'])
+      expect(parseFenceRequest(`a ${action} nfs01 30`)).to.deep.equal({
+        id: 'a',
+        action,
+        node: 'nfs01',
+        delayMs: 30,
+      });
+  });
+
   const refused: [string, string][] = [
     ['a1', 'not a request'],
     ['a1 ', 'not a request'],
@@ -16,6 +26,9 @@ describe('a request on the fence channel', () => {
     ['a1 REBOOT nfs01', 'not a request'],
     ['a1 list nfs01', 'not a request'],
     ['a1 reboot nfs01 now', 'not a request'],
+    ['a1 status nfs01 3000', 'not a request'],
+    ['a1 off-on nfs01', 'not a request'],
+    ['a1 off nfs01 -1', 'not a request'],
     ['a1  reboot nfs01', 'not a request'],
     ['a1 reboot', 'reboot of which server?'],
     ['a1 off ../nfs01', 'off of which server?'],

@@ -21,6 +21,7 @@ export async function plannedTwin(tools: Tools, files: Files, set: Settings = {}
   return {
     cluster,
     title: plan.title,
+    stack,
     options: own.twin ?? {},
     settings,
     standIns: plan.introduction.join('\n'),

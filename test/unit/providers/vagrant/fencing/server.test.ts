@@ -69,15 +69,16 @@ describe('the fencing process of Vagrant', () => {
     await eventually('its end with the machines', () => hasEnded);
   });
 
-  it('lets one of two servers survive that fence each other, and logs in to the other again', async () => {
-    send('nfs01', 'reboot nfs02');
-    send('nfs02', 'reboot nfs01');
-    await eventually('an answer', () => answers.length > 0);
+  it('lets two servers fence each other, and logs in to both again', async () => {
+    send('nfs01', 'reboot nfs02 20');
+    send('nfs02', 'reboot nfs01 20');
+    await eventually('both resets', () => events.filter(({ result }) => result).length === 2);
+    await connected('nfs01');
     await connected('nfs02');
     expect(await ask('nfs02', 'list')).to.equal('nfs02: id ok nfs01 nfs02');
-    expect([fake.done, answers[0], answers.length]).to.deep.equal([['reset nfs02'], 'nfs01: id ok on', 2]);
+    expect(fake.done).to.deep.equal(['reset nfs02', 'reset nfs01']);
     expect(events.map(({ event }) => event)).to.have.nested.property('[0].outcome', 'asked');
-    expect(events[1]?.result).to.include({ by: 'nfs01', node: 'nfs02', action: 'reboot', state: 'on' });
+    expect(events[2]?.result).to.include({ by: 'nfs01', node: 'nfs02', action: 'reboot', state: 'on' });
   });
 
   it('cuts the power of a paused machine, which does not run again before that', async () => {

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -187,6 +187,57 @@ describe('fence_lab', () => {
       expect(status).to.equal(1);
       expect(stderr).to.include(said);
     });
+
+  describe('in place of a real device', () => {
+    /** Fences nfs01 with this line in its settings. Returns the exit status and what the host was asked. */
+    async function fence(behaviour: string, options: Record<string, string> = {}) {
+      const settings = join(folder, 'lab-fence');
+      writeFileSync(settings, `ipmi ${behaviour}\nother fails=1\n`);
+      const { device, heard } = await host((line) => `${line.split(' ')[0] ?? ''} ok on\n`);
+      const { status } = await withOptions({ device, settings, name: 'ipmi', port: 'nfs01', ...options });
+      return [status, ...heard.map((line) => line.replace(/^\S+ /, ''))];
+    }
+
+    /** Fences a server whose SSH port sends this greeting. */
+    async function fenceByLogin(behaviour: string, greeting: string) {
+      const sshd = createServer((socket) => socket.end(greeting)).listen(0, '127.0.0.1');
+      await once(sshd, 'listening');
+      const { port } = sshd.address() as AddressInfo;
+      try {
+        return await fence(behaviour, { nodename: '127.0.0.1', ipport: String(port) });
+      } finally {
+        sshd.close();
+      }
+    }
+
+    it('leaves the wait of a slow device to the host', async () => {
+      expect(await fence('actSeconds=0.1')).to.deep.equal([0, 'reboot nfs01 100', 'outcome nfs01']);
+    });
+
+    it('tells the host if a reboot takes two commands', async () => {
+      expect(await fence('actSeconds=0.1 offThenOn=1')).to.deep.equal([
+        0,
+        'off-on nfs01 100',
+        'outcome nfs01',
+      ]);
+    });
+
+    it('reboots a server that accepts a login', async () => {
+      expect(await fenceByLogin('logsIn=1', 'SSH-2.0-OpenSSH\n')).to.deep.equal([0, 'reboot nfs01']);
+    });
+
+    it('fails if it cannot log in', async () => {
+      expect(await fenceByLogin('logsIn=1', '')).to.deep.equal([1]);
+    });
+
+    it('takes a failed login for success if the device does', async () => {
+      expect(await fenceByLogin('logsIn=1 pretends=1', '')).to.deep.equal([0]);
+    });
+
+    it('switches nothing if the device only pretends', async () => {
+      expect(await fence('pretends=1')).to.deep.equal([0]);
+    });
+  });
 
   it('understands the host as it is', async () => {
     const pressed: string[] = [];

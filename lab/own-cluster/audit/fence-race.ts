@@ -1,0 +1,132 @@
+import type { Configuration, Resource } from '../cluster.ts';
+import { safeHeadStartSeconds, usualDeviceSeconds } from '../fence-agents.ts';
+import {
+  delaySecondsFor,
+  devicesThatCanFence,
+  fencingLevelsOf,
+  isFencingOff,
+  isUnreliableFenceAgent,
+  priorityDelayOf,
+  quorumDeviceOf,
+} from '../fencing.ts';
+import { hasPlaceholder } from '../input/placeholders.ts';
+import { clusterMembersOf, corosyncOf } from '../nodes.ts';
+import { locationsOf, resourcesOf } from '../resources.ts';
+import { isOn, secondsOf, valueOf } from '../source.ts';
+import { attribute } from '../tools/element.ts';
+import { isOlderThan } from '../versions.ts';
+import { finding, type Rule } from './finding.ts';
+
+/** Finds two servers of which neither has enough of a head start to switch the other off first. */
+export const fenceRace: Rule = (configuration) => {
+  const nodes = clusterMembersOf(configuration).map(({ name }) => name);
+  const devices = racingDevices(configuration, nodes);
+  // A race takes two devices, or a single one that can fence both servers.
+  const targetsOf = (device: Resource): string[] =>
+    nodes.filter(
+      (node) => hasPlaceholder(node) || devicesThatCanFence(configuration, node, nodes).includes(device),
+    );
+  const rival = devices[1] ?? devices.find((device) => targetsOf(device).length === nodes.length);
+  if (rival === undefined || !canBothFence(configuration, nodes)) return [];
+  const fixedDelays = devices.flatMap((device) =>
+    (nodes.length > 0 ? targetsOf(device) : ['']).map((node) => ({
+      device,
+      node,
+      seconds: delayOf(device, 'delay', node) + delayOf(device, 'pcmk_delay_base', node),
+    })),
+  );
+  const [first, ...others] = fixedDelays.toSorted((a, b) => a.seconds - b.seconds);
+  const shortest = first?.seconds ?? 0;
+  const longest = others.at(-1)?.seconds ?? shortest;
+  // A delay such as `node1:5s` comes out as 0 if no node is called node1. The names may have been anonymised,
+  // so report no race.
+  if (longest === 0 && devices.some(hasFixedDelay)) return [];
+  // Fixed delays decide the race only by their difference.
+  const headStart = Math.max(
+    longest - shortest,
+    secondsOf(priorityDelayOf(configuration)?.value ?? '0'),
+    ...devices.map((device) => delayOf(device, 'pcmk_delay_max')),
+  );
+  const isUnreadable = Number.isNaN(headStart);
+  if (isUnreadable || headStart > usualDeviceSeconds) return [];
+  const usual = usualServer(configuration, nodes);
+  const favoured = longest > shortest ? others.at(-1) : fixedDelays.find(({ node }) => node === usual);
+  const device = favoured?.device ?? rival;
+  const seconds = shortest + safeHeadStartSeconds() - delayOf(device, 'delay');
+  const node = targetsOf(device).length > 1 || devices.length === 1 ? (favoured?.node ?? usual) : undefined;
+  return finding('fence-race', 'warning', (longest > shortest ? device : rival).at, {
+    message: raceMessage(headStart, shortest),
+    consequence: 'When they lose contact, both can be switched off at once.',
+    ...remedyOf(configuration, { device, seconds, node }),
+  });
+};
+
+/** Returns the server that should win: the one that a location constraint prefers, or else the first. */
+function usualServer(configuration: Configuration, nodes: readonly string[]): string {
+  const fenceIds = resourcesOf(configuration, 'fence').map(({ id }) => id);
+  const preferred = locationsOf(configuration)
+    .filter(
+      (each) => !fenceIds.includes(attribute(each, 'rsc')) && /^\+?[1-9I]/i.test(attribute(each, 'score')),
+    )
+    .map((each) => attribute(each, 'node'));
+  return preferred.find((node) => nodes.includes(node)) ?? nodes[0] ?? 'node1';
+}
+
+const delayOf = ({ params }: Resource, name: string, node = ''): number =>
+  delaySecondsFor(node, valueOf(params, name));
+
+const hasFixedDelay = ({ params }: Resource): boolean =>
+  params.some(({ name, value }) => /^(?:delay|pcmk_delay_base)$/.test(name) && /[1-9]/.test(value));
+
+function racingDevices(configuration: Configuration, nodes: readonly string[]): Resource[] {
+  // Devices that use disk reservations are left out: only one server can win, so there is no race.
+  const powerDevices = resourcesOf(configuration, 'fence').filter(
+    ({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type),
+  );
+  // The race is decided in the first fencing level that can switch a server off, so the devices of later
+  // levels are left out too.
+  const hasPowerDevice = (level: string[]): boolean => powerDevices.some(({ id }) => level.includes(id));
+  const fallbacks = nodes.flatMap((node) =>
+    fencingLevelsOf(configuration, node).filter(hasPowerDevice).slice(1).flat(),
+  );
+  return powerDevices.filter(({ id }) => !fallbacks.includes(id));
+}
+
+function canBothFence(configuration: Configuration, nodes: readonly string[]): boolean {
+  if (configuration.cib === undefined || isFencingOff(configuration)) return false;
+  const isTwoNode = isOn(valueOf(corosyncOf(configuration)?.options, 'quorum.two_node'));
+  const ignoresQuorum = valueOf(configuration.cib.properties, 'no-quorum-policy') === 'ignore';
+  return (isTwoNode && !quorumDeviceOf(configuration)) || (nodes.length === 2 && ignoresQuorum);
+}
+
+function raceMessage(headStartSeconds: number, delaySeconds: number): string {
+  if (headStartSeconds > 0)
+    return `A server has a head start of at most ${headStartSeconds} s in fencing the other, but a device usually needs ${usualDeviceSeconds} s or more.`;
+  if (delaySeconds === 0) return 'Each server fences the other without a delay.';
+  return `Each server fences the other after the same delay of ${delaySeconds} s.`;
+}
+
+interface HeadStart {
+  device: Resource;
+  seconds: number;
+  /** Set if one device fences both servers, so that the delay must name one of them. */
+  node: string | undefined;
+}
+
+function remedyOf(
+  configuration: Configuration,
+  { device, seconds, node }: HeadStart,
+): { remedy: string; set?: string[] } {
+  const rule = 'The delay must be well above the time that your device needs to cut the power.';
+  if (node !== undefined && isOlderThan(configuration, 'Pacemaker', '2.1.2'))
+    return { remedy: `Use one device for each server, and set pcmk_delay_base=${seconds}s on one. ${rule}` };
+  const options = [
+    `pcmk_delay_base=${node === undefined ? '' : `${node}:`}${seconds}s`,
+    // Pacemaker shortens the fixed delay to the maximum of the random one.
+    ...(delayOf(device, 'pcmk_delay_max') > 0 ? ['pcmk_delay_max=0s'] : []),
+  ];
+  return {
+    remedy: `Set ${options.join(' and ')} on ${device.id} only; the server whose fencing is delayed survives. Or use priority-fencing-delay, and give a resource a priority. ${rule}`,
+    set: options.map((option) => `${device.id}.${option}`),
+  };
+}
