@@ -36,6 +36,9 @@ export async function rig(
   const { spec, remove } = fakeSpec(lab, fakeStack(stack));
   cleanups.push(remove);
   const controller = new AbortController();
+  cleanups.push(() => {
+    controller.abort();
+  });
   const journal = startJournal();
   const watched: string[] = [];
   const observers = {
