@@ -13,7 +13,7 @@ import { labNameOf } from './lab-name.ts';
 import type { KnownParts, PlannedCell } from './matrix.ts';
 import { needsAttention, tasksInOrder, type CellHistory, type Task } from './order.ts';
 import type { HasCapacity } from './schedule.ts';
-import type { RunHost } from '../workers/runner.ts';
+import type { Runner } from '../workers/runner.ts';
 import { isFromOlderVersion, type KnownLab, type OwnStack } from '../../run/cluster/lab-folder.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 import { readOrEmpty } from '../../util/files/files.ts';
@@ -32,7 +32,7 @@ export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
   out: string;
   /** The value of --jobs: the number of parallel runs. */
   jobs?: number | undefined;
-  withRunner: <T>(inWorkers: boolean, work: (runner: RunHost) => Promise<T>) => Promise<T>;
+  withRunner: <T>(inWorkers: boolean, work: (runner: Runner) => Promise<T>) => Promise<T>;
   listLabs: () => Promise<KnownLab[]>;
   note: (text: string) => void;
 }

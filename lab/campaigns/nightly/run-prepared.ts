@@ -19,7 +19,7 @@ import { hostClassOf } from '../../results/host-class.ts';
 import { worstOf, type RunRecord } from '../../results/record.ts';
 import { windowsOfAllServices } from '../../results/clients/service-windows.ts';
 import { cameUp, cannotComeUp } from '../../run/record/came-up.ts';
-import { runUnattended, type RunHost } from '../workers/runner.ts';
+import { runUnattended, type Runner } from '../workers/runner.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import type { Stack } from '../../stack.ts';
@@ -62,7 +62,7 @@ export async function runPrepared(host: NightHost, prepared: PreparedNight, run:
 }
 
 async function runWith(
-  runner: RunHost,
+  runner: Runner,
   host: NightHost,
   { night, plan, provider }: PreparedNight,
   { rules, budgetSeconds, signal, display: displayOf }: NightRun,

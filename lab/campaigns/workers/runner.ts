@@ -2,19 +2,21 @@ import type { RunRecord } from '../../results/record.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { emptyRecord } from '../../run/record/build-record.ts';
 import { saveRecord, type FinishedRun } from '../../run/record/save-record.ts';
-import { runOnce, type RunOptions } from '../../run/run-once.ts';
+import type { runOnce, RunOptions } from '../../run/run-once.ts';
 import type { Scenario } from '../../scenario.ts';
 import { InterruptedError, LabError, UsageError, messageOf } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 
-/** What unattended runs need from the CLI. */
-export interface RunHost {
+/** Executes the single runs of a campaign. The scheduler decides when. */
+export interface Runner {
   /** Makes sure that this host can run the lab. @throws HostError saying what is missing */
   ready(spec: LabSpec, progress: Progress): Promise<void>;
-  /** Runs a scenario, e.g. in a worker process. If unset, scenarios run in this process. */
-  run?: typeof runOnce | undefined;
+  /** Runs a scenario, in this process or in a worker. */
+  run: typeof runOnce;
   /** Writes the HTML report of a run next to its record. */
   writePage(record: RunRecord, directory: string): Promise<unknown>;
+  /** Deletes a cluster that no further run needs. */
+  remove(spec: LabSpec, progress: Progress): Promise<void>;
 }
 
 /**
@@ -27,12 +29,12 @@ export async function runUnattended(
   spec: LabSpec,
   scenario: Scenario,
   options: RunOptions,
-  host: RunHost,
+  runner: Omit<Runner, 'remove'>,
 ): Promise<RunRecord> {
   const { progress, signal } = options;
   const attempt = async (): Promise<FinishedRun> => {
-    await host.ready(spec, progress);
-    return await (host.run ?? runOnce)(spec, scenario, options);
+    await runner.ready(spec, progress);
+    return await runner.run(spec, scenario, options);
   };
   const finished = await attempt().catch(async (error: unknown) => {
     if (signal.aborted || error instanceof InterruptedError) throw new InterruptedError();
@@ -40,7 +42,7 @@ export async function runUnattended(
     progress.note(`failed: ${error.message}`);
     return await saveRecord(emptyRecord(spec, scenario, error.message), options);
   });
-  await host.writePage(finished.record, finished.directory).catch((error: unknown) => {
+  await runner.writePage(finished.record, finished.directory).catch((error: unknown) => {
     progress.note(`its report could not be written: ${messageOf(error)}`);
   });
   return finished.record;

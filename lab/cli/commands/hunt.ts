@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { dirname, join, relative, resolve } from 'node:path';
-import { huntText } from '../../../reports/hunt/formats.ts';
+import { huntHtml, huntJunit, huntText } from '../../../reports/hunt/formats.ts';
+import { headlineOf } from '../../../reports/hunt/words.ts';
 import { actionsFor } from '../../campaigns/hunt/actions.ts';
 import { remediesFor } from '../../campaigns/hunt/findings.ts';
 import { scenariosExpectedToFail } from '../../campaigns/hunt/openings.ts';
@@ -11,6 +12,7 @@ import type { LabSpec } from '../../run/cluster/spec.ts';
 import { faultTargetsOf } from '../../stack/lookups.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 import { HostError, UsageError, exitCode } from '../../util/errors.ts';
+import { replaceFile } from '../../util/files/files.ts';
 import { holdLock } from '../../util/files/file-lock.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import {
@@ -21,7 +23,7 @@ import {
   newHuntFolder,
   readHunt,
   saveHunt,
-  writeReports,
+  writeFindings,
 } from '../hunts/hunt-folder.ts';
 import { runHunt, type HuntContext } from '../hunts/run-hunt.ts';
 import { isRunning, prepareHost } from '../labs/ready-host.ts';
@@ -38,8 +40,10 @@ import {
 } from '../options.ts';
 import { printResult, printNote } from '../output.ts';
 import { progressOf } from '../terminal/progress.ts';
+import { loadScenario } from '../load/own-scenario.ts';
 import { auditStack } from '../load/built-in-files.ts';
-import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
+import { jobsOf, withRunner } from '../workers/runner.ts';
+import type { Runner } from '../../campaigns/workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
 /**
@@ -288,6 +292,8 @@ async function runTries(
         shrinks: shrink,
         cluster: { spec: { ...spec, isTemporary }, runner },
         remedyFor: (harms) => remedyFor(harms, remedyRunner),
+        loadScenario,
+        headlineOf,
         progress: view,
         signal: context.signal,
       }).finally(() => {
@@ -312,7 +318,10 @@ async function finish(
   folder: string,
   hunt: Hunt,
 ): Promise<void> {
-  await writeReports(folder, hunt);
+  await saveHunt(folder, hunt);
+  await writeFindings(folder, hunt, headlineOf);
+  await replaceFile(join(folder, 'report.html'), huntHtml(hunt));
+  await replaceFile(join(folder, 'junit.xml'), huntJunit(hunt));
   const paths = { folder: relative(context.cwd, folder), results: relative(context.cwd, dirname(folder)) };
   const text = huntText(hunt, paths, Math.min(context.stdout.columns ?? 110, 110));
   printResult(context, options, { ...hunt, runs: undefined, verdict: huntVerdict(hunt), folder }, text);

@@ -1,8 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { huntHtml, huntJunit } from '../../../reports/hunt/formats.ts';
-import { headlineOf } from '../../../reports/hunt/words.ts';
-import { Hunt, findingName } from '../../results/hunts/hunt.ts';
+import { Hunt, findingName, type Violation } from '../../results/hunts/hunt.ts';
 import { UsageError } from '../../util/errors.ts';
 import { readIfExists, replaceFile } from '../../util/files/files.ts';
 import { idTime } from '../../util/ids/id-time.ts';
@@ -41,19 +39,16 @@ export async function saveHunt(folder: string, hunt: Hunt): Promise<void> {
   await replaceFile(join(folder, 'hunt.json'), `${JSON.stringify(hunt)}\n`);
 }
 
-export async function writeFindings(folder: string, { findings }: Hunt): Promise<void> {
+export async function writeFindings(
+  folder: string,
+  { findings }: Hunt,
+  headlineOf: (violation: Violation) => string,
+): Promise<void> {
   for (const [n, finding] of findings.entries())
     await replaceFile(
       join(folder, `${findingName(n + 1)}.yaml`),
       stepsFileText(finding.steps, headlineOf(finding.harm)),
     );
-}
-
-export async function writeReports(folder: string, hunt: Hunt): Promise<void> {
-  await saveHunt(folder, hunt);
-  await writeFindings(folder, hunt);
-  await replaceFile(join(folder, 'report.html'), huntHtml(hunt));
-  await replaceFile(join(folder, 'junit.xml'), huntJunit(hunt));
 }
 
 export function clusterHash({ stack, ownStack, edition, settings, maxStallSeconds }: LabSpec): string {

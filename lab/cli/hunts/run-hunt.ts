@@ -1,6 +1,5 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { headlineOf } from '../../../reports/hunt/words.ts';
 import { findingsIn, mergeByCause, minimiseFinding } from '../../campaigns/hunt/findings.ts';
 import { outcomeOf } from '../../campaigns/hunt/outcome.ts';
 import { search } from '../../campaigns/hunt/search.ts';
@@ -18,10 +17,10 @@ import { cannotComeUp } from '../../run/record/came-up.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import { loadScenario } from '../load/own-scenario.ts';
+import type { Scenario } from '../../scenario.ts';
 import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
 import { saveHunt, writeFindings } from './hunt-folder.ts';
-import type { Runner } from '../workers/runner.ts';
+import type { Runner } from '../../campaigns/workers/runner.ts';
 import { awaitAll } from '../../util/concurrent.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 
@@ -41,6 +40,10 @@ export interface HuntContext {
    * settings are known.
    */
   remedyFor: (violations: Violation[]) => Promise<(HuntedCluster & { setting: string }) | undefined>;
+  /** Loads a file of steps as a scenario, in the same way as a worker will. */
+  loadScenario: (file: string) => Promise<Scenario>;
+  /** Describes a violation in one line. */
+  headlineOf: (violation: Violation) => string;
   progress: Progress;
   signal: AbortSignal;
 }
@@ -90,7 +93,7 @@ export async function runHunt(hunt: Hunt, context: HuntContext): Promise<void> {
   const shrink = (finding: HuntFinding, n: number): Promise<HuntFinding> =>
     minimiseFinding(finding, (steps) => run(`shrink finding ${n + 1}`, steps));
   if (context.shrinks) hunt.findings = mergeByCause(await awaitAll(hunt.findings.map(shrink)));
-  await writeFindings(context.folder, hunt);
+  await writeFindings(context.folder, hunt, context.headlineOf);
   const remedy = await context.remedyFor(hunt.findings.map(({ harm }) => harm));
   await awaitAll(
     hunt.findings.flatMap((finding, n) => [
@@ -128,7 +131,8 @@ function keyOf(variant: string, steps: readonly Step[]): string {
  * before. `variant` tells runs of the same steps apart, e.g. `finding-1` for the replay of a finding. It is
  * '' for an ordinary try.
  */
-function stepsRunner(hunt: Hunt, { folder, cluster, progress, signal }: HuntContext, slots: Slots) {
+function stepsRunner(hunt: Hunt, context: HuntContext, slots: Slots) {
+  const { folder, cluster, loadScenario, headlineOf, progress, signal } = context;
   const started = new Map<string, Promise<Outcome>>();
   let saving = Promise.resolve();
   const measure = async (

@@ -5,22 +5,11 @@ import { freeOnHost, jobsThatFit, reducedJobs, type Jobs } from '../../campaigns
 import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
 import { runOnce } from '../../run/run-once.ts';
-import type { RunHost } from '../../campaigns/workers/runner.ts';
+import type { Runner } from '../../campaigns/workers/runner.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
-import type { Progress } from '../../util/progress.ts';
 import { prepareHost } from '../labs/ready-host.ts';
 import { writePage } from '../results/print-run.ts';
 import type { DrawnProgress } from '../terminal/progress.ts';
-
-/**
- * Executes single runs for repeats, sweeps, nights and hunts. The caller decides their order and how many run
- * in parallel.
- */
-export interface Runner extends RunHost {
-  run: typeof runOnce;
-  /** Deletes a cluster that no further run needs. */
-  remove: (spec: LabSpec, progress: Progress) => Promise<void>;
-}
 
 interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
   /** Gives each run a process and a copy of the cluster, so that runs can execute in parallel. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect } from 'chai';
-import { summaryOf } from '../../../../reports/hunt/words.ts';
+import { headlineOf, summaryOf } from '../../../../reports/hunt/words.ts';
 import { mergeShards, saveHunt } from '../../../../lab/cli/hunts/hunt-folder.ts';
 import { runHunt, type HuntContext } from '../../../../lab/cli/hunts/run-hunt.ts';
 import { addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
@@ -33,6 +33,7 @@ const rig = {
   jobs: 1,
   cluster: {},
   remedyFor: () => Promise.resolve(undefined),
+  headlineOf,
   signal: AbortSignal.abort(new Error('stop')),
 } as unknown as HuntContext;
 

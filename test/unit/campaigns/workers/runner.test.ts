@@ -34,6 +34,7 @@ describe('an unattended run', () => {
     const options = { outDirectory: out, progress: heardProgress(), signal: controller.signal };
     return await runUnattended(spec, scenario, options, {
       ready: () => Promise.reject(error),
+      run: () => expect.fail('the host is not ready'),
       writePage: (record) => Promise.resolve(void drawn.push(record.id)),
     });
   }
