@@ -91,7 +91,10 @@ export const mayImport = {
   'lab/campaigns/workers':
     'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/cluster lab/run/inspection ' +
     'lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/stack.ts lab/util',
+  'lab/campaigns/sweep.ts':
+    'lab/campaigns/workers lab/results lab/run/record lab/run/stage lab/stack lab/util',
   'lab/campaigns/hunt':
+    'lab/campaigns/workers lab/run/cluster lab/run/record ' +
     'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
   'lab/store': 'lab/results lab/software lab/util',
   'lab/campaigns/nightly/regressions': 'lab/results lab/store lab/util',

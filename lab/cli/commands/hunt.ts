@@ -1,31 +1,27 @@
-import { randomInt } from 'node:crypto';
 import { dirname, join, relative, resolve } from 'node:path';
 import { huntHtml, huntJunit, huntText } from '../../../reports/hunt/formats.ts';
 import { headlineOf } from '../../../reports/hunt/words.ts';
-import { actionsFor } from '../../campaigns/hunt/actions.ts';
+import { newSearch, possibleActions } from '../../campaigns/hunt/new-search.ts';
 import { remediesFor } from '../../campaigns/hunt/findings.ts';
 import { scenariosExpectedToFail } from '../../campaigns/hunt/openings.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';
 import { huntVerdict, type Violation, type Hunt } from '../../results/hunts/hunt.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
-import { faultTargetsOf } from '../../stack/lookups.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 import { HostError, UsageError, exitCode } from '../../util/errors.ts';
 import { replaceFile } from '../../util/files/files.ts';
 import { holdLock } from '../../util/files/file-lock.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
+import { clusterHash, ensureSameHunt, mergeShards } from '../../campaigns/hunt/same-hunt.ts';
 import {
-  clusterHash,
-  ensureSameHunt,
   latestHuntFolder,
-  mergeShards,
   newHuntFolder,
   readHunt,
   saveHunt,
   writeFindings,
-} from '../hunts/hunt-folder.ts';
-import { runHunt, type HuntContext } from '../hunts/run-hunt.ts';
+} from '../../campaigns/hunt/hunt-folder.ts';
+import { runHunt, type HuntContext } from '../../campaigns/hunt/run-hunt.ts';
 import { isRunning, prepareHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import {
@@ -45,13 +41,6 @@ import { auditStack } from '../load/built-in-files.ts';
 import { jobsOf, withRunner } from '../workers/runner.ts';
 import type { Runner } from '../../campaigns/workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
-
-/**
- * Tries run in parallel, so a hunt chooses the next one before the latest results are in. `lag` says how far
- * behind it is: with a lag of 4, try 10 is chosen from the results of tries 1 to 6. The minimum makes the
- * hunt the same with 1, 2, 3 or 4 jobs.
- */
-const minimumLag = 4;
 
 export const examples: Examples = [
   ['lab hunt ./my-cluster --for 4h', 'search your own cluster'],
@@ -241,23 +230,6 @@ function clusterAskedFor(
   };
 }
 
-/** Returns the defaults of a hunt that has not tried anything yet. */
-function newSearch(spec: LabSpec, jobs: number): Omit<Hunt, 'stack' | 'name' | 'set' | 'cluster'> {
-  return {
-    schema: 1,
-    seed: randomInt(2 ** 32),
-    actions: chosenActions(spec, undefined),
-    lag: Math.max(minimumLag, jobs),
-    shard: { index: 1, of: 1 },
-    limit: { seconds: 3600 },
-    seconds: 0,
-    isComplete: false,
-    tries: [],
-    findings: [],
-    runs: {},
-  };
-}
-
 /** Returns what the command line says about how the tries are chosen. */
 function choicesOf({ seed, faults, shard, random }: HuntOptions, spec: LabSpec) {
   return {
@@ -305,9 +277,8 @@ async function runTries(
   );
 }
 
-function chosenActions({ stack, edition, settings }: LabSpec, names: string | undefined): string[] {
-  const all = actionsFor(faultTargetsOf(stack, edition, settings));
-  if (names === undefined) return all;
+function chosenActions(spec: LabSpec, names: string): string[] {
+  const all = possibleActions(spec);
   const chosen = names.split(',').map((each) => choiceOf(all, each.trim(), 'this hunt cannot use the fault'));
   return [...new Set([...chosen, 'heal'])];
 }

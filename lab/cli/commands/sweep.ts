@@ -11,7 +11,7 @@ import { earlierRuns } from '../../store/earlier-runs.ts';
 import { openStore } from '../../store/open-store.ts';
 import { newSweepFolder } from '../../store/run-folder.ts';
 import { HostError } from '../../util/errors.ts';
-import { runSweep, type SweepWork } from '../../campaigns/workers/sweep.ts';
+import { runSweep, type SweepWork } from '../../campaigns/sweep.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { keptClusterHelp, isWorthKeeping } from '../labs/kept-cluster.ts';
 import { listLabs } from '../labs/known-labs.ts';

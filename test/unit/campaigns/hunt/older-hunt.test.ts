@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { readHunt, saveHunt } from '../../../../lab/cli/hunts/hunt-folder.ts';
+import { readHunt, saveHunt } from '../../../../lab/campaigns/hunt/hunt-folder.ts';
 import { canBeNextStep } from '../../../../lab/campaigns/hunt/actions.ts';
 import { remediesFor } from '../../../../lab/campaigns/hunt/findings.ts';
 import { gapsOf, headlineOf, summaryOf } from '../../../../reports/hunt/words.ts';

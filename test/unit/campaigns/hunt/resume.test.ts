@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { expect } from 'chai';
 import { headlineOf, summaryOf } from '../../../../reports/hunt/words.ts';
-import { mergeShards, saveHunt } from '../../../../lab/cli/hunts/hunt-folder.ts';
-import { runHunt, type HuntContext } from '../../../../lab/cli/hunts/run-hunt.ts';
+import { mergeShards } from '../../../../lab/campaigns/hunt/same-hunt.ts';
+import { saveHunt } from '../../../../lab/campaigns/hunt/hunt-folder.ts';
+import { runHunt, type HuntContext } from '../../../../lab/campaigns/hunt/run-hunt.ts';
 import { addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
 import type { Step } from '../../../../lab/results/hunts/hunt-steps.ts';
 import type { Hunt } from '../../../../lab/results/hunts/hunt.ts';

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
-import { HostError, InterruptedError } from '../../../../lab/util/errors.ts';
-import type { Cell } from '../../../../lab/stack/settings-grid.ts';
-import { runSweep, type SweepWork } from '../../../../lab/campaigns/workers/sweep.ts';
-import { failureOf } from '../../../fakes/failure.ts';
-import { heardProgress } from '../../../fakes/stack.ts';
-import { brokenRecord } from '../../../fixtures/bad-records.ts';
-import { exampleRecord } from '../../../fixtures/record.ts';
+import { HostError, InterruptedError } from '../../../lab/util/errors.ts';
+import type { Cell } from '../../../lab/stack/settings-grid.ts';
+import { runSweep, type SweepWork } from '../../../lab/campaigns/sweep.ts';
+import { failureOf } from '../../fakes/failure.ts';
+import { heardProgress } from '../../fakes/stack.ts';
+import { brokenRecord } from '../../fixtures/bad-records.ts';
+import { exampleRecord } from '../../fixtures/record.ts';
 
 const cells: Cell[] = [3, 5].map((deadtime) => ({ at: { deadtime }, settings: { deadtime } }));
 

@@ -1,8 +1,8 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { findingsIn, mergeByCause, minimiseFinding } from '../../campaigns/hunt/findings.ts';
-import { outcomeOf } from '../../campaigns/hunt/outcome.ts';
-import { search } from '../../campaigns/hunt/search.ts';
+import { findingsIn, mergeByCause, minimiseFinding } from './findings.ts';
+import { outcomeOf } from './outcome.ts';
+import { search } from './search.ts';
 import { stepInWords, type Step } from '../../results/hunts/hunt-steps.ts';
 import {
   findingName,
@@ -18,9 +18,9 @@ import type { LabSpec } from '../../run/cluster/spec.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { Scenario } from '../../scenario.ts';
-import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
+import { stepsFileText } from './steps-file.ts';
 import { saveHunt, writeFindings } from './hunt-folder.ts';
-import type { Runner } from '../../campaigns/workers/runner.ts';
+import type { Runner } from '../workers/runner.ts';
 import { awaitAll } from '../../util/concurrent.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 

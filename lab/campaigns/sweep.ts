@@ -1,11 +1,11 @@
-import { InterruptedError, messageOf } from '../../util/errors.ts';
-import type { Cell } from '../../stack/settings-grid.ts';
-import type { Progress } from '../../util/progress.ts';
-import type { RunRecord } from '../../results/record.ts';
-import type { Repeat } from '../../run/stage/fault-delay.ts';
-import { cannotComeUp } from '../../run/record/came-up.ts';
-import { runInParallel } from './side-by-side.ts';
-import { namedValues } from '../../util/text/counted.ts';
+import { InterruptedError, messageOf } from '../util/errors.ts';
+import type { Cell } from '../stack/settings-grid.ts';
+import type { Progress } from '../util/progress.ts';
+import type { RunRecord } from '../results/record.ts';
+import type { Repeat } from '../run/stage/fault-delay.ts';
+import { cannotComeUp } from '../run/record/came-up.ts';
+import { runInParallel } from './workers/side-by-side.ts';
+import { namedValues } from '../util/text/counted.ts';
 
 /** The parameters and callbacks of a sweep. A "cell" is one combination of settings. */
 export interface SweepWork {
