@@ -91,16 +91,17 @@ export const mayImport = {
   'lab/campaigns/workers':
     'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/cluster lab/run/inspection ' +
     'lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/stack.ts lab/util',
-  'lab/campaigns/sweep.ts':
-    'lab/campaigns/workers lab/results lab/run/record lab/run/stage lab/stack lab/util',
+  'lab/campaigns/scheduler': 'lab/util',
+  'lab/campaigns':
+    'lab/campaigns/scheduler lab/results lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/util',
   'lab/campaigns/hunt':
-    'lab/campaigns/workers lab/run/cluster lab/run/record ' +
+    'lab/campaigns/scheduler lab/campaigns/workers lab/run/cluster lab/run/record ' +
     'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
   'lab/store': 'lab/results lab/software lab/util',
   'lab/campaigns/nightly/regressions': 'lab/results lab/store lab/util',
   'lab/campaigns/nightly':
     'lab/machines/host lab/campaigns/nightly/regressions lab/machines lab/stack/plans lab/provider.ts lab/results lab/run/cluster lab/run/record lab/scenario.ts lab/stack lab/stack.ts ' +
-    'lab/store lab/util lab/campaigns/workers',
+    'lab/store lab/util lab/campaigns/scheduler lab/campaigns/workers',
   reports: 'lab/advice lab/explain lab/own-cluster/audit lab/results lab/results/state lab/software lab/util',
 };
 const importers = ['lab/cli', 'test', 'bench'];

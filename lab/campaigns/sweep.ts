@@ -1,10 +1,11 @@
-import { InterruptedError, messageOf } from '../util/errors.ts';
+import { messageOf } from '../util/errors.ts';
 import type { Cell } from '../stack/settings-grid.ts';
 import type { Progress } from '../util/progress.ts';
 import type { RunRecord } from '../results/record.ts';
 import type { Repeat } from '../run/stage/fault-delay.ts';
 import { cannotComeUp } from '../run/record/came-up.ts';
-import { runInParallel } from './workers/side-by-side.ts';
+import { atMost } from './scheduler/next-step.ts';
+import { openScheduler } from './scheduler/scheduler.ts';
 import { namedValues } from '../util/text/counted.ts';
 
 /** The parameters and callbacks of a sweep. A "cell" is one combination of settings. */
@@ -21,6 +22,22 @@ export interface SweepWork {
   removeLab(cell: Cell, progress: Progress): Promise<void>;
 }
 
+/** The cluster of one combination. */
+interface SweptLab {
+  cell: Cell;
+  title: string;
+  /** Runs that are waiting or under way. */
+  runsLeft: number;
+  state: 'new' | 'used' | 'kept' | 'removed';
+}
+
+interface SweepTask {
+  lab: string;
+  swept: SweptLab;
+  /** The number of the repeat, starting at 1. */
+  run: number;
+}
+
 /**
  * Runs all combinations. Run k of each combination has the same fault delay, so that only the settings
  * differ. If the lab of a combination does not come up, the sweep continues with the next one.
@@ -29,36 +46,42 @@ export interface SweepWork {
  */
 export async function runSweep(work: SweepWork, progress: Progress, signal: AbortSignal): Promise<boolean> {
   const { cells, repeat, seed, jobs } = work;
-  const labs = cells.map((cell, i) => {
+  const labs = cells.map((cell, i): SweptLab => {
     const title = `${namedValues(cell.at)} (${i + 1} of ${cells.length})`;
-    return { cell, title, runsLeft: repeat, running: 0, state: 'new' };
+    return { cell, title, runsLeft: repeat, state: 'new' };
   });
-  const removeLab = async (lab: (typeof labs)[number], labProgress: Progress): Promise<void> => {
-    lab.state = 'removed';
-    await work.removeLab(lab.cell, labProgress).catch((error: unknown) => {
+  const removeLab = async (swept: SweptLab, labProgress: Progress): Promise<void> => {
+    swept.state = 'removed';
+    await work.removeLab(swept.cell, labProgress).catch((error: unknown) => {
       labProgress.note(`its lab could not be removed: ${messageOf(error)}`);
     });
   };
-  const isKept = (): boolean => labs.some(({ state }) => state === 'kept');
+  const runTask = async ({ swept, run }: SweepTask, inner: Progress): Promise<void> => {
+    swept.state = 'used';
+    const record = await work.run(swept.cell, { seed, run, of: repeat }, inner);
+    swept.runsLeft -= 1;
+    if (cannotComeUp(record))
+      swept.runsLeft -= scheduler.skip((task) => task.swept === swept, 'its lab did not come up').length;
+    if (work.shouldKeepLab?.(record) === true) {
+      swept.state = 'kept';
+      scheduler.skip(() => true, 'a lab is kept');
+    } else if (swept.runsLeft === 0) await removeLab(swept, inner);
+  };
+  const scheduler = openScheduler({
+    run: (task: SweepTask) => {
+      const { title } = task.swept;
+      const stepTitle = repeat === 1 ? title : `${title}, run ${task.run} of ${repeat}`;
+      return progress.step(stepTitle, (inner): Promise<void> => runTask(task, inner));
+    },
+    fits: atMost(jobs),
+    signal,
+  });
+  for (const swept of labs)
+    for (let run = 1; run <= repeat; run++) void scheduler.add({ lab: swept.title, swept, run });
   try {
-    await runInParallel(
-      labs.flatMap((lab) => Array.from({ length: repeat }, (_, i) => ({ lab, run: i + 1 }))),
-      { jobs, clusterOf: ({ lab }) => lab, isWanted: ({ lab }) => lab.runsLeft > 0 && !isKept() },
-      async ({ lab, run }) => {
-        if (signal.aborted) throw new InterruptedError();
-        Object.assign(lab, { state: 'used', runsLeft: lab.runsLeft - 1, running: lab.running + 1 });
-        const title = repeat === 1 ? lab.title : `${lab.title}, run ${run} of ${repeat}`;
-        await progress.step(title, async (inner) => {
-          const record = await work.run(lab.cell, { seed, run, of: repeat }, inner);
-          lab.running -= 1;
-          if (cannotComeUp(record)) lab.runsLeft = 0;
-          if (work.shouldKeepLab?.(record) === true) lab.state = 'kept';
-          else if (lab.runsLeft + lab.running === 0) await removeLab(lab, inner);
-        });
-      },
-    );
+    await scheduler.untilDone();
   } finally {
-    for (const lab of labs) if (lab.state === 'used') await removeLab(lab, progress);
+    for (const swept of labs) if (swept.state === 'used') await removeLab(swept, progress);
   }
-  return isKept();
+  return labs.some(({ state }) => state === 'kept');
 }

@@ -7,7 +7,7 @@ const settleMs = 10_000;
 /** Returns a promise and the functions that settle it. Node 20 has no `Promise.withResolvers`. */
 export function withResolvers<T>() {
   let resolve!: (value: T) => void;
-  let reject!: (error: Error) => void;
+  let reject!: (error: unknown) => void;
   const promise = new Promise<T>((...resolvers) => {
     [resolve, reject] = resolvers;
   });

@@ -3,7 +3,9 @@ import type { Attempt, Night } from '../../results/nights/night.ts';
 import type { Verdict } from '../../results/record.ts';
 import type { Task } from './order.ts';
 import { maxAttempts, nextAttempt } from './outcome.ts';
-import { nextStep, readyLabs, countSkipped, type HasCapacity } from './schedule.ts';
+import type { HasCapacity } from '../scheduler/next-step.ts';
+import { openScheduler, type Scheduler } from '../scheduler/scheduler.ts';
+import { countSkipped, limitOf, readyLabs } from './schedule.ts';
 
 /** The result of an attempt whose record is on disk. */
 export interface AttemptResult {
@@ -56,26 +58,17 @@ function isPlanned({ task: { cell, repeat } }: { task: Task }): boolean {
   return repeat <= cell.repeats;
 }
 
-interface Ended {
-  task: Task;
-  attempt: number;
-  result?: AttemptResult;
-  error?: unknown;
-}
-
 /** The progress of a night. The functions below change it. */
 interface NightState {
   night: Night;
-  readonly pending: Task[];
-  readonly running: Map<Task, Promise<Ended>>;
+  readonly scheduler: Scheduler<Task, AttemptResult>;
   readonly skipped: { task: Task; why: string }[];
-  /** Labs that need no provisioning. */
-  readonly ready: Set<string>;
-  /** Labs on which a run has just ended. Each is stopped unless another run uses it. */
-  readonly idle: Set<string>;
-  readonly elapsedSeconds: () => number;
-  /** The first error that ends the whole night. */
-  failure?: { error: unknown };
+  /** Tasks whose attempt ended with an error instead of a result. */
+  readonly unfinished: Task[];
+  /** Interrupts the runs that are under way. */
+  readonly stop: AbortController;
+  /** The last call of `save`. Runs may end at the same time, but they are saved one after the other. */
+  saving: Promise<void>;
 }
 
 /**
@@ -87,125 +80,86 @@ interface NightState {
  *   night can be resumed
  */
 export async function runNight(initialNight: Night, work: NightWork, signal: AbortSignal): Promise<Night> {
-  const state = initialState(initialNight, work);
-  const stop = new AbortController();
+  const state = initialState(initialNight, work, signal);
   await work.save(state.night);
   try {
-    await runTasks(state, work, AbortSignal.any([signal, stop.signal]));
+    let tasks = work.tasks.filter((task) => needsAttempt(state.night, task));
+    do {
+      for (const task of tasks) void state.scheduler.add(task);
+      await state.scheduler.untilDone();
+      signal.throwIfAborted();
+      tasks = await confirmingTasks(state, work);
+    } while (tasks.length > 0);
+    signal.throwIfAborted();
   } catch (error) {
-    state.failure ??= { error };
-    stop.abort(new InterruptedError());
-    await Promise.allSettled(state.running.values());
-  } finally {
-    for (const lab of new Set([...state.idle, ...labsOf(state.running.keys())])) await work.stopLab(lab);
+    await saveInterruptedNight(state, work);
+    throw signal.aborted ? new InterruptedError() : error;
   }
-  if (state.failure === undefined && !signal.aborted) return await finishNight(state, work);
-
-  await saveInterruptedNight(state, work);
-  throw signal.aborted ? new InterruptedError() : state.failure?.error;
+  return await finishNight(state, work);
 }
 
-function initialState(night: Night, { tasks, nowMs = () => performance.now() }: NightWork): NightState {
-  const startedMs = nowMs();
-  return {
+function initialState(night: Night, work: NightWork, signal: AbortSignal): NightState {
+  const stop = new AbortController();
+  const runSignal = AbortSignal.any([signal, stop.signal]);
+  const state: NightState = {
     night: { ...night, endedAt: null, leftOut: [] },
-    pending: tasks.filter((task) => needsAttempt(night, task)),
-    running: new Map(),
+    scheduler: openScheduler({
+      run: (task: Task) => runAttempt(state, work, task, runSignal),
+      fits: work.fits,
+      ready: readyLabs(work.tasks),
+      cameUp: ({ hostClass }) => hostClass !== null,
+      limit: limitOf(work.budgetSeconds),
+      stopLab: (lab) => work.stopLab(lab),
+      onSkipped: (task, why) => {
+        state.skipped.push({ task, why });
+        work.watch?.leftOut?.(task, why);
+      },
+      onWaiting: (tasks) => work.watch?.pending?.(tasks),
+      nowMs: work.nowMs,
+      signal,
+    }),
     skipped: [],
-    ready: readyLabs(tasks),
-    idle: new Set(),
-    elapsedSeconds: () => (nowMs() - startedMs) / 1000,
+    unfinished: [],
+    stop,
+    saving: Promise.resolve(),
   };
+  return state;
 }
 
-/** Starts tasks and records their results, until no task is left or the night has to stop. */
-async function runTasks(state: NightState, work: NightWork, signal: AbortSignal): Promise<void> {
-  for (;;) {
-    // After a failure, the runs that are under way still finish, and their results are saved.
-    const isStopping = signal.aborted || state.failure !== undefined;
-    const starting = isStopping ? [] : takeStartableTasks(state, work);
-    work.watch?.pending?.([...state.pending, ...starting]);
-    await stopUnusedLabs(state, work, starting);
-    for (const task of starting) begin(state, work, task, signal);
-    state.idle.clear();
-    if (state.running.size > 0) {
-      await recordEnd(state, work, await Promise.race(state.running.values()));
-      continue;
-    }
-    const confirming = isStopping ? [] : await confirmingTasks(state, work);
-    if (confirming.length === 0) return;
-    state.pending.push(...confirming);
-  }
-}
-
-/** Returns the tasks that can start now, and removes them from `pending`. */
-function takeStartableTasks(state: NightState, work: NightWork): Task[] {
-  const { pending, ready } = state;
-  const starting: Task[] = [];
-  for (;;) {
-    const usedSeconds = state.elapsedSeconds();
-    const leftSeconds = work.budgetSeconds === undefined ? undefined : work.budgetSeconds - usedSeconds;
-    const running = labsOf([...state.running.keys(), ...starting]);
-    const step = nextStep(pending, { ready, running, leftSeconds }, work.fits);
-    if (step.kind === 'wait') return starting;
-    if (step.kind === 'skip') skip(state, work, step.task, step.why);
-    else {
-      pending.splice(pending.indexOf(step.task), 1);
-      starting.push(step.task);
-    }
-  }
-}
-
-function skip({ pending, skipped }: NightState, { watch }: NightWork, task: Task, why: string): void {
-  pending.splice(pending.indexOf(task), 1);
-  skipped.push({ task, why });
-  watch?.leftOut?.(task, why);
-}
-
-async function stopUnusedLabs(
-  { idle, running }: NightState,
-  work: NightWork,
-  starting: readonly Task[],
-): Promise<void> {
-  const used = labsOf([...running.keys(), ...starting]);
-  const unused = [...idle].filter((lab) => !used.includes(lab));
-  for (const lab of unused) {
-    idle.delete(lab);
-    await work.stopLab(lab);
-  }
-}
-
-function begin(state: NightState, work: NightWork, task: Task, signal: AbortSignal): void {
-  const attempt = nextAttempt(state.night, task.cell.key, task.repeat) ?? maxAttempts;
-  work.watch?.begun?.(task, attempt);
-  const ended = work.runOne(task, attempt, signal).then(
-    (result) => ({ task, attempt, result }),
-    (error: unknown) => ({ task, attempt, error }),
-  );
-  state.running.set(task, ended);
-}
-
-async function recordEnd(
+async function runAttempt(
   state: NightState,
   work: NightWork,
-  { task, attempt, result, error }: Ended,
-): Promise<void> {
-  state.running.delete(task);
-  state.idle.add(task.lab);
-  if (result === undefined) {
-    state.failure ??= { error };
-    state.pending.unshift(task);
-    return;
-  }
+  task: Task,
+  signal: AbortSignal,
+): Promise<AttemptResult> {
+  const attempt = nextAttempt(state.night, task.cell.key, task.repeat) ?? maxAttempts;
+  work.watch?.begun?.(task, attempt);
+  const result = await work.runOne(task, attempt, signal).catch((error: unknown) => {
+    state.unfinished.unshift(task);
+    throw error;
+  });
   state.night = withAttempt(state.night, task, attempt, result);
-  if (result.hostClass !== null) state.ready.add(task.lab);
-  if (needsAttempt(state.night, task)) state.pending.unshift(task);
-  else if (result.isLabBroken) {
+  const isRepeated = needsAttempt(state.night, task);
+  if (result.isLabBroken && !isRepeated) {
     const why = `its cluster did not start: ${result.why ?? 'unknown reason'}`;
-    for (const each of state.pending.filter(({ lab }) => lab === task.lab)) skip(state, work, each, why);
+    state.scheduler.skip(({ lab }) => lab === task.lab, why);
   }
-  await work.save(state.night);
+  await saveProgress(state, work);
   work.watch?.ended?.(task, attempt, result);
+  if (isRepeated) void state.scheduler.add(task, { isUrgent: true });
+  return result;
+}
+
+/** If the night cannot be saved, the other runs are interrupted, because their results would be lost too. */
+async function saveProgress(state: NightState, work: NightWork): Promise<void> {
+  const { night } = state;
+  state.saving = state.saving.then(() => work.save(night));
+  try {
+    await state.saving;
+  } catch (error) {
+    state.stop.abort(new InterruptedError());
+    throw error;
+  }
 }
 
 function withAttempt(
@@ -237,16 +191,16 @@ async function finishNight({ night, skipped }: NightState, work: NightWork): Pro
 }
 
 /** Ignores an error while saving, so that it does not hide the reason why the night ended. */
-async function saveInterruptedNight({ night, skipped, pending }: NightState, work: NightWork): Promise<void> {
-  const notRun = pending.map((task) => ({ task, why: 'the night was interrupted' }));
+async function saveInterruptedNight(state: NightState, work: NightWork): Promise<void> {
+  const { night, skipped, unfinished, scheduler } = state;
+  const notRun = [...unfinished, ...scheduler.waiting()].map((task) => ({
+    task,
+    why: 'the night was interrupted',
+  }));
   const leftOut = countSkipped([...skipped.filter(isPlanned), ...notRun]);
   await work.save({ ...night, leftOut }).catch(() => undefined);
 }
 
 function needsAttempt(night: Night, { cell, repeat }: Task): boolean {
   return nextAttempt(night, cell.key, repeat) !== null;
-}
-
-function labsOf(tasks: Iterable<Task>): string[] {
-  return [...tasks].map(({ lab }) => lab);
 }

@@ -12,7 +12,7 @@ import { estimateOf, type MeasuredTimes } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';
 import type { KnownParts, PlannedCell } from './matrix.ts';
 import { needsAttention, tasksInOrder, type CellHistory, type Task } from './order.ts';
-import type { HasCapacity } from './schedule.ts';
+import type { HasCapacity } from '../scheduler/next-step.ts';
 import type { Runner } from '../workers/runner.ts';
 import { isFromOlderVersion, type KnownLab, type OwnStack } from '../../run/cluster/lab-folder.ts';
 import { validJson } from '../../util/input/strict-schema.ts';

@@ -6,7 +6,7 @@ import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
 import { whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError } from '../../util/errors.ts';
-import { runInParallel } from '../../campaigns/workers/side-by-side.ts';
+import { runRepeats, repeatTasks, type RepeatTask } from '../../campaigns/repeats.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import {
   failedStartState,
@@ -49,14 +49,8 @@ export async function runBatch(
   const outDirectory = resolve(context.cwd, options.out);
   const note = printNote.bind(undefined, context);
   let stopsAfterwards = false;
-  const tasks = runs.flatMap(({ scenario, repeats }) =>
-    repeats.map((repeat, i) => ({
-      scenario,
-      repeat,
-      title: repeats.length === 1 ? scenario.name : `${scenario.name}, run ${i + 1} of ${repeats.length}`,
-    })),
-  );
-  const finished = new Map<(typeof tasks)[number], RunRecord>();
+  const tasks = repeatTasks(spec.name, runs);
+  const finished = new Map<RepeatTask, RunRecord>();
   const failed: RunRecord[] = [];
   try {
     if (options.quiet !== true) note(`provider: ${spec.provider.name} (${provider.why})`);
@@ -68,9 +62,8 @@ export async function runBatch(
     const jobs = await jobsOf(context, options, spec, tasks.length);
     const view = progressOfRuns(context, options, { runs: tasks.length, jobs }, progress);
     const earlierByScenario = new Map<Scenario, Promise<RunRecord[]>>();
-    const schedule = { jobs, clusterOf: () => spec, isWanted: () => failed.length === 0 };
     await withRunner(context, { home: spec.home, inWorkers: jobs > 1, keepsClusters: true, view }, (runner) =>
-      runInParallel(tasks, schedule, async (task) => {
+      runRepeats(tasks, { jobs, signal: context.signal }, async (task) => {
         const { scenario, repeat, title } = task;
         const reading =
           earlierByScenario.get(scenario) ?? earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
@@ -91,9 +84,10 @@ export async function runBatch(
         earlier.push(record);
         await view.aside(() => reportRun(context, options, record, directory, spec.stack.scripts?.()));
         context.signal.throwIfAborted();
-        if (options.keepFailed !== true) return;
+        if (options.keepFailed !== true) return 'continue';
         const isLeftFromStart = !cameUp(record) && (await hasRunningMachines(spec));
         if (isWorthKeeping(record) || isLeftFromStart) failed.push(record);
+        return failed.length > 0 ? 'stop' : 'continue';
       }),
     );
     return failed.length > 0;

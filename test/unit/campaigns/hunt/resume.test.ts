@@ -32,7 +32,7 @@ const stored = (changes: Partial<Hunt>): Hunt => ({
 /** Any run that begins ends the hunt with "stop". */
 const rig = {
   jobs: 1,
-  cluster: {},
+  cluster: { spec: { name: 'a' } },
   remedyFor: () => Promise.resolve(undefined),
   headlineOf,
   signal: AbortSignal.abort(new Error('stop')),
