@@ -2,6 +2,7 @@ import { isClientTimer, retriesBy } from '../results/clients/client-timers.ts';
 import type { Phase, RunRecord, Window } from '../results/record.ts';
 import { sum } from '../results/figures.ts';
 import type { ShorterDetection } from '../software/shorter-detection.ts';
+import { refusedSeconds } from '../software/nfs/timers.ts';
 
 /** Returns the retry times of the client that stalled longest, in seconds since its stall began. */
 export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']): number[] {
@@ -15,11 +16,6 @@ export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']
 
 /** The estimate is averaged over this many failure times, spread evenly between two heartbeats. */
 const sampleCount = 20;
-/**
- * First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c,
- * XS_TCP_INIT_REEST_TO).
- */
-const retryAfterRefusalSeconds = 3;
 
 /**
  * Estimates how much shorter a stall would be if the failure were detected sooner, on average over the
@@ -54,7 +50,7 @@ export function savedByDetection(
     // Start at the first recorded retry after the address is up. The server refuses the client until the
     // service is back.
     let retryAt = retries.find((at) => at >= detectedAt + addressSeconds) ?? stallSeconds;
-    while (retryAt < serviceBackAt) retryAt += retryAfterRefusalSeconds;
+    while (retryAt < serviceBackAt) retryAt += refusedSeconds;
     return retryAt;
   };
   const stalls = Array.from({ length: sampleCount }, (_, i) => {

@@ -35,7 +35,12 @@ export function nfsTimeouts(mountOptions: string): NfsTimeouts {
   };
 }
 
-/** Returns `timeo` of the clients in tenths of a second, or its default if the settings do not show it. */
+/** Returns `timeo` of the clients in tenths of a second; undefined if the settings have no NFS mount. */
+export function timeoOf(settings: Settings): number | undefined {
+  return 'nfs.mountOptions' in settings ? effectiveTimeoOf(settings) : undefined;
+}
+
+/** Like `timeoOf`, but with the default if the settings do not show the mount. */
 export function effectiveTimeoOf(settings: Settings): number {
   const options = parseOptions(String(settings['nfs.mountOptions'] ?? ''));
   return Number(options.get('timeo') ?? tcpDefaults.timeo);
@@ -223,12 +228,6 @@ export const clientTimers = {
 
 /** What ends the phase `reconnect` when portblock is used. */
 export const resetByServer = 'the new server, which resets the TCP connections of the clients';
-
-/** Returns `timeo` of the clients in tenths of a second; undefined if they do not mount NFS. */
-export function timeoOf(settings: Settings): number | undefined {
-  const options = settings['nfs.mountOptions'];
-  return typeof options === 'string' ? Number(/^(?:.*,)?timeo=(\d+)/.exec(options)?.[1] ?? 600) : undefined;
-}
 
 /**
  * Returns after how many seconds a client retransmits a request, up to `untilSeconds`. Each pause is one
