@@ -10,8 +10,7 @@ import { savingsOf } from './savings.ts';
  */
 export function bestSaving(record: RunRecord, hasStory: boolean): Saving | undefined {
   const window = worstOf(record.windows);
-  // Give no advice on the stall if data was lost, because it would distract from the loss.
-  if (window === undefined || hasLoss(record.clients)) return undefined;
+  if (window === undefined || wouldDistract(record)) return undefined;
   const stallSeconds = window.stallSeconds ?? 0;
   const savings = savingsOf(record);
   // Some advice cannot be tried with --set. It comes first only if its phase took most of the stall.
@@ -21,6 +20,15 @@ export function bestSaving(record: RunRecord, hasStory: boolean): Saving | undef
   if (forMainPhase !== undefined) return forMainPhase;
   const minSeconds = stallSeconds * smallestShareToSave(record, hasStory);
   return savings.find((each) => each.window === window.name && (each.savesSeconds ?? 0) >= minSeconds);
+}
+
+/**
+ * Advice on the stall must not stand in for the remedy of a failure. So it is left out if data was lost, or if
+ * the run has failed for something else than its stall.
+ */
+function wouldDistract(record: RunRecord): boolean {
+  const hasFailed = record.checks.some(({ verdict }) => verdict === 'fail');
+  return hasLoss(record.clients) || (hasFailed && !failedStallCheck(record));
 }
 
 /** A small saving would distract from a story, or from a stall that exceeded its limit. */

@@ -1,13 +1,14 @@
 import type { Advice } from '../results/advice.ts';
 import { expectsNoTakeover, isFailback, isStallUnfinished } from '../results/clients/window-stall.ts';
-import { highest, shortSeconds } from '../results/figures.ts';
+import { shortSeconds, sum } from '../results/figures.ts';
 import { phaseLabel } from '../results/phases.ts';
-import type { Phase, RunRecord, Window } from '../results/record.ts';
+import { type Phase, type RunRecord, type Window, maxStallIn } from '../results/record.ts';
 import { shorterTokens } from '../software/corosync/advice.ts';
 import { noFailback, shorterDeadtimes } from '../software/heartbeat/advice.ts';
-import { shorterTimeo } from '../software/nfs/advice.ts';
-import { savedByDetection } from './estimated-stall.ts';
-import { notableSeconds, unknownSaving, type Saving } from './saving.ts';
+import { shorterTimeo, shortTimeoSeconds } from '../software/nfs/advice.ts';
+import { notableSeconds, unknownSaving, type Saving, type SavedRange } from './saving.ts';
+import { stallsWithDetection, stallsWithTimeo } from './estimated-stall.ts';
+import { timeoOf } from '../software/nfs/timers.ts';
 
 type Run = Pick<RunRecord, 'settings' | 'events'>;
 
@@ -19,8 +20,7 @@ export function phasesOf(window: Window): Phase[] {
 /** Returns how to shorten a phase: with the best setting, or else as the stack has documented. */
 export function phaseSavings(phase: Phase, window: Window, run: Run): Saving[] {
   const gain = bestGain(phase, window, run);
-  if (gain !== undefined)
-    return [{ ...unknownSaving(gain.advice, phase), savesSeconds: gain.savesSeconds, window: window.name }];
+  if (gain !== undefined) return [{ ...unknownSaving(gain.advice, phase), ...gain, window: window.name }];
   if (hasCalculatedAdvice(phase) || !deservesAdvice(phase, window)) return [];
   const reason = `${phaseLabel(phase.name)} took ${shortSeconds(phase.seconds ?? 0)}`;
   return (phase.shorten ?? []).map((advice) => unknownSaving({ ...advice, reason }, phase));
@@ -50,8 +50,7 @@ const hasCalculatedAdvice = ({ setting = '' }: Phase): boolean =>
 interface Gain {
   advice: Advice;
   savesSeconds: number;
-  /** The gain that the shorter timer would give if the client retried immediately. */
-  idealSeconds: number;
+  range: SavedRange;
 }
 
 /** Returns the setting that shortens the stall by shortening this phase; undefined if there is none. */
@@ -59,31 +58,33 @@ function bestGain(phase: Phase, window: Window, run: Run): Gain | undefined {
   // Estimate no gain if the takeover did not succeed, or if the stall has not ended and its length is
   // therefore unknown.
   if (isStallUnfinished(window) || wasTakeoverBlocked(window)) return undefined;
-  const gains = allGains(phase, window, run).filter(
-    ({ savesSeconds }) => savesSeconds >= notableSeconds(window.stallSeconds),
-  );
-  // The changes are sorted safest first. Take the first that achieves half its ideal saving, or else the one
-  // that saves most.
-  const safest = gains.find(({ savesSeconds, idealSeconds }) => savesSeconds >= idealSeconds / 2);
-  return safest ?? highest(gains, ({ savesSeconds }) => savesSeconds);
+  const stallSeconds = window.stallSeconds ?? 0;
+  const notable = notableSeconds(stallSeconds);
+  const gains = allGains(phase, window, run).filter(({ savesSeconds }) => savesSeconds >= notable);
+  const surelySaving = (seconds: number): Gain | undefined =>
+    gains.find(({ range }) => range.leastSeconds >= seconds);
+  const excessSeconds = stallSeconds - (maxStallIn({ windows: [window] }) ?? Infinity);
+  // The changes are sorted safest first. A riskier one must meet the user's limit, or be the first with a
+  // gain in every run.
+  return (excessSeconds > 0 ? surelySaving(excessSeconds) : undefined) ?? surelySaving(notable) ?? gains[0];
 }
 
 function allGains(phase: Phase, window: Window, { settings, events }: Run): Gain[] {
-  const seconds = phase.seconds ?? 0;
   const stallSeconds = window.stallSeconds ?? 0;
+  const gainOf = (advice: Advice | undefined, stalls: readonly number[]): Gain[] => {
+    if (advice === undefined) return [];
+    const saved = stalls.map((seconds) => stallSeconds - seconds);
+    const range = { leastSeconds: Math.min(...saved), mostSeconds: Math.max(...saved) };
+    return [{ advice, savesSeconds: sum(saved) / saved.length, range }];
+  };
   if (phase.name === 'detect')
-    return [...shorterDeadtimes(settings), ...shorterTokens(settings)].map((detection) => ({
-      advice: detection.advice,
-      savesSeconds: savedByDetection(window, phase, detection, events),
-      idealSeconds: Math.min(seconds, detection.currentMostSeconds) - detection.mostSeconds,
-    }));
-  if (phase.name === 'release' && isFailback(window)) {
-    const advice = noFailback(settings);
-    return advice === undefined ? [] : [{ advice, savesSeconds: stallSeconds, idealSeconds: 0 }];
-  }
-  const timeo = phase.name === 'reconnect' ? shorterTimeo(settings) : undefined;
+    return [...shorterDeadtimes(settings), ...shorterTokens(settings)].flatMap((detection) =>
+      gainOf(detection.advice, stallsWithDetection(window, phase, detection, events)),
+    );
+  if (phase.name === 'release' && isFailback(window)) return gainOf(noFailback(settings), [0]);
   // A shorter timeo helps only if the client waited for the full timeo.
-  if (timeo === undefined || Math.abs(stallSeconds - timeo.timeoSeconds) > 2) return [];
-  const retrySeconds = timeo.repeatedAfterSeconds.find((at) => at > stallSeconds - seconds) ?? stallSeconds;
-  return [{ advice: timeo.advice, savesSeconds: stallSeconds - retrySeconds, idealSeconds: 0 }];
+  const hasWaitedForTimeo = Math.abs(stallSeconds - (timeoOf(settings) ?? Infinity) / 10) <= 2;
+  if (phase.name === 'reconnect' && hasWaitedForTimeo)
+    return gainOf(shorterTimeo(settings), stallsWithTimeo(window, phase, shortTimeoSeconds));
+  return [];
 }

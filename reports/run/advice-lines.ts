@@ -4,6 +4,12 @@ import { hanging, wrap } from '../shared/terminal-text.ts';
 import type { Advice } from '../../lab/results/advice.ts';
 import { trialOf } from '../../lab/advice/trials.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
+import { figureFor, type SavedRange, type Saving, inWholeSeconds } from '../../lab/advice/saving.ts';
+import { aboutSeconds } from '../shared/figures.ts';
+import { maxStallIn, worstOf, type RunRecord } from '../../lab/results/record.ts';
+import { failedStallCheck } from '../../lab/explain/main-outage.ts';
+import { isFromSteps } from './heading.ts';
+import { commandToTry } from '../../lab/advice/command-to-try.ts';
 
 /** A command is not wrapped, so that it can be copied. */
 export function remedyLines(remedies: readonly Advice[], width: number): string[] {
@@ -45,4 +51,35 @@ export function testedOnSentence(advice: Advice): string {
 /** Returns assignments as options of `lab scenario`. */
 export function setOptions(set: readonly string[]): string {
   return set.map((each) => `--set ${shellQuote(each)}`).join(' ');
+}
+
+/** Returns what a change takes off a stall: `5 s`, or `3 to 7 s` if the clients' retries decide. */
+export function gainInFigures(range: SavedRange): string {
+  const figure = figureFor(range);
+  if (figure !== undefined) return aboutSeconds(figure);
+  const { leastSeconds, mostSeconds } = inWholeSeconds(range);
+  return `${leastSeconds} to ${mostSeconds} s`;
+}
+
+/** Like `gainInFigures`, for a sentence that begins with "saves". */
+export function gainInWords(range: SavedRange): string {
+  if (figureFor(range) !== undefined) return `about ${gainInFigures(range)}`;
+  const { leastSeconds, mostSeconds } = inWholeSeconds(range);
+  if (leastSeconds > 0) return gainInFigures(range);
+  return `up to ${mostSeconds} s in some runs, and little or nothing in others`;
+}
+
+/** Renders the one change that a short report suggests, with its risk. */
+export function savingLines({ advice, range }: Saving, record: RunRecord, width: number): string[] {
+  const { change, risk, set, lines = [] } = advice;
+  const text = set && range ? `${setOptions(set)} saves ${gainInWords(range)}` : change;
+  const shortestSeconds = (worstOf(record.windows)?.stallSeconds ?? 0) - (range?.mostSeconds ?? Infinity);
+  const missesLimit = failedStallCheck(record) && shortestSeconds > (maxStallIn(record) ?? Infinity);
+  const tryIt = set && isFromSteps(record) ? commandToTry(record, set) : undefined;
+  return [
+    ...hanging('To shorten it: ', missesLimit ? `${text}, which is not enough for the limit` : text, width),
+    ...lines.flatMap((line) => hanging('  ', line, width)),
+    ...(risk === undefined ? [] : hanging('  Risk: ', risk, width)),
+    ...(tryIt === undefined ? [] : [`Try it: ${printable(tryIt)}`]),
+  ];
 }

@@ -13,11 +13,11 @@ import { networkSentences, clientSentences, errorSentences, hostSentences } from
 import { lockPartsOf, partsOf, type ExplainedPart } from './explain/parts.ts';
 import { isSurprising, predictionSentences } from './explain/prediction.ts';
 import { throughoutSentences } from './explain/throughout.ts';
-import { exactSeconds, moment, aboutSeconds, capitalised } from '../shared/figures.ts';
+import { exactSeconds, moment, capitalised } from '../shared/figures.ts';
 import { unavoidableStallSentence, checksNotPassed, shownVerdict, verdictSentence } from './verdict.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { measurementCaveats } from './measurement.ts';
-import { testedOnSentence } from './advice-lines.ts';
+import { testedOnSentence, gainInWords } from './advice-lines.ts';
 import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
 import { splitBrainAdvice } from '../../lab/advice/split-brain.ts';
 import type { Saving } from '../../lab/advice/saving.ts';
@@ -180,9 +180,9 @@ export function cautionsOf(record: RunRecord): string[] {
 }
 
 function adviceSentences(window: Window, record: RunRecord): string[] {
-  return savingsOf({ ...record, windows: [window], locks: null }).map(({ phase, advice, savesSeconds }) => {
+  return savingsOf({ ...record, windows: [window], locks: null }).map(({ phase, advice, range }) => {
     const { change, risk = '', source = '' } = advice;
-    const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
+    const saves = range === undefined ? '' : ` saves ${gainInWords(range)}`;
     return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${testedOnSentence(advice)}`;
   });
 }

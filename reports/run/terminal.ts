@@ -5,7 +5,7 @@ import type { Script } from '../../lab/results/cluster/twin-facts.ts';
 import { count } from '../../lab/util/text/counted.ts';
 import { printable } from '../../lab/util/text/printable.ts';
 import { sum, shortSeconds } from '../../lab/results/figures.ts';
-import { aboutSeconds, listed } from '../shared/figures.ts';
+import { listed } from '../shared/figures.ts';
 import {
   aligned,
   hanging,
@@ -18,9 +18,8 @@ import {
   type Screen,
   type Style,
 } from '../shared/terminal-text.ts';
-import { commandToTry } from '../../lab/advice/command-to-try.ts';
 import { differenceLines, inspectionViewsOf } from './differences.ts';
-import { headingOf, isFromSteps } from './heading.ts';
+import { headingOf } from './heading.ts';
 import { loadLines } from './load.ts';
 import { remediesOf } from '../../lab/advice/remedies.ts';
 import { excerptLines } from './excerpts.ts';
@@ -37,10 +36,9 @@ import {
   verdictSentences,
 } from './verdict.ts';
 import { measurementCaveats, seesOnlyClients } from './measurement.ts';
-import { remedyLines, findingLines, setOptions } from './advice-lines.ts';
+import { remedyLines, findingLines, savingLines } from './advice-lines.ts';
 import { failedStallCheck, mainOutage } from '../../lab/explain/main-outage.ts';
 import { bestSaving } from '../../lab/advice/best-saving.ts';
-import type { Saving } from '../../lab/advice/saving.ts';
 import { splitBrainAdvice } from '../../lab/advice/split-brain.ts';
 
 /**
@@ -213,17 +211,6 @@ function adviceLines(record: RunRecord, width: number, hasStory: boolean): strin
     ...(saving === undefined ? [] : savingLines(saving, record, width)),
     ...(hasStory ? [] : wrap(lockWaitSentence(record), width)),
   ].filter((line) => line !== '');
-}
-
-function savingLines({ advice, savesSeconds }: Saving, record: RunRecord, width: number): string[] {
-  const { change, set, lines = [] } = advice;
-  const text = set ? `${setOptions(set)} saves about ${aboutSeconds(savesSeconds ?? 0)}` : change;
-  const tryIt = set && isFromSteps(record) ? commandToTry(record, set) : undefined;
-  return [
-    ...hanging('To shorten it: ', text, width),
-    ...lines.flatMap((line) => hanging('  ', line, width)),
-    ...(tryIt === undefined ? [] : [`Try it: ${printable(tryIt)}`]),
-  ];
 }
 
 /**

@@ -6,13 +6,14 @@ import { summariseRepeats, type RepeatSummary } from '../repeats/repeats.ts';
 import { changeTable } from '../run/html/changes.ts';
 import { shownVerdict } from '../run/verdict.ts';
 import { sum, shortSeconds } from '../../lab/results/figures.ts';
-import { aboutSeconds, capitalised } from '../shared/figures.ts';
+import { capitalised } from '../shared/figures.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
 import { reasonsOf, runsSentence, stallsOf, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { relativeUrl, renderPage, table, nonBreaking, verdictBadge } from '../shared/page.ts';
-import { testedOnSentence, setOptions } from '../run/advice-lines.ts';
+import { testedOnSentence, setOptions, gainInFigures } from '../run/advice-lines.ts';
 import { savingsOf } from '../../lab/advice/savings.ts';
+import { rangeOfAll } from '../../lab/advice/saving.ts';
 
 const runsStyle = `
 @media (min-width:46rem){.stalls td:last-child{width:55%}}
@@ -54,7 +55,7 @@ function runSection(runs: readonly ListedRun[]): Html {
   return h`<section aria-labelledby="runs" class="stalls"><h2 id="runs">Longest stall of each run</h2>${stalls}</section>`;
 }
 
-/** Renders the --set options that would shorten the stalls, each with the mean time that it would save. */
+/** Renders the --set options that would shorten the stalls, each with what it would save in these runs. */
 function changeSection(runs: readonly ListedRun[]): Html {
   const savings = runs
     .flatMap(({ record }) => savingsOf(record))
@@ -68,8 +69,8 @@ function changeSection(runs: readonly ListedRun[]): Html {
     .sort((a, b) => b.mean * b.suggestions.length - a.mean * a.suggestions.length);
   if (rows.length === 0) return h``;
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>${changeTable(
-    rows.map(({ option, suggestions, mean }) => ({
-      saves: h`<b>${nonBreaking(aboutSeconds(mean))}</b><span>in ${counted(suggestions.length, 'run')}</span>`,
+    rows.map(({ option, suggestions }) => ({
+      saves: h`<b>${nonBreaking(gainInFigures(rangeOfAll(suggestions)))}</b><span>in ${counted(suggestions.length, 'run')}</span>`,
       reason: capitalised(suggestions[0].advice.reason ?? ''),
       risk: capitalised(suggestions[0].advice.risk ?? ''),
       change: h`<code>${option}</code>`,

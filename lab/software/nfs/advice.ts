@@ -1,6 +1,6 @@
 import { newValue, type Advice, type StoredAdvice } from '../../results/advice.ts';
 import type { Settings } from '../../stack.ts';
-import { retransmissionTimes, timeoOf } from './timers.ts';
+import { timeoOf } from './timers.ts';
 
 /** The suggested grace period. It still leaves clients time to reconnect and reclaim their locks. */
 const shortGraceSeconds = 30;
@@ -31,12 +31,10 @@ export function newerNfs(settings: Settings): Advice | undefined {
   };
 }
 
-const shortTimeoSeconds = 10;
+export const shortTimeoSeconds = 10;
 
-/** Advises a shorter `timeo`, and lists the times at which an NFS client would then retransmit a request. */
-export function shorterTimeo(
-  settings: Settings,
-): { advice: Advice; timeoSeconds: number; repeatedAfterSeconds: number[] } | undefined {
+/** Advises a shorter `timeo`; undefined if it is short already. */
+export function shorterTimeo(settings: Settings): Advice | undefined {
   const timeo = timeoOf(settings) ?? 0;
   if (timeo <= 10 * shortTimeoSeconds) return undefined;
   const options = String(settings['nfs.mountOptions']);
@@ -44,16 +42,12 @@ export function shorterTimeo(
   const to = String(10 * shortTimeoSeconds);
   const change = `nfs.mountOptions=${[...others, `timeo=${to}`].join(',')}`;
   return {
-    advice: {
-      change,
-      set: [change],
-      setting: { name: 'timeo', from: String(timeo), to },
-      reason: 'the client waited for timeo before resending its request',
-      risk: 'a slow server gets requests twice, and a soft mount fails sooner',
-      source: 'nfs(5), timeo',
-    },
-    timeoSeconds: timeo / 10,
-    repeatedAfterSeconds: retransmissionTimes(others, shortTimeoSeconds, timeo / 10),
+    change,
+    set: [change],
+    setting: { name: 'timeo', from: String(timeo), to },
+    reason: 'the client waited for timeo before resending its request',
+    risk: 'a slow server gets requests twice, and a soft mount fails sooner',
+    source: 'nfs(5), timeo',
   };
 }
 

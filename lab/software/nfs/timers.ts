@@ -228,26 +228,3 @@ export const clientTimers = {
 
 /** What ends the phase `reconnect` when portblock is used. */
 export const resetByServer = 'the new server, which resets the TCP connections of the clients';
-
-/**
- * Returns after how many seconds a client retransmits a request, up to `untilSeconds`. Each pause is one
- * timeo longer than the last, until the major timeout after (retrans + 1) × timeo. Then a hard mount starts
- * over and a soft mount gives up (net/sunrpc/xprt.c).
- */
-export function retransmissionTimes(
-  options: readonly string[],
-  timeoSeconds: number,
-  untilSeconds: number,
-): number[] {
-  const retrans = Number(options.findLast((option) => option.startsWith('retrans='))?.split('=')[1] ?? 2);
-  const isSoft = options.findLast((option) => /^(?:hard|soft|softerr)$/.test(option))?.startsWith('soft');
-  const times: number[] = [];
-  // `at` and `pause` are in units of timeo.
-  for (let at = 1, pause = 1; at * timeoSeconds <= untilSeconds; at += pause) {
-    const sinceMajorTimeout = at % (retrans + 1);
-    if (sinceMajorTimeout === 0 && isSoft === true) break;
-    times.push(at * timeoSeconds);
-    pause = sinceMajorTimeout === 0 ? 1 : Math.min(pause + 1, retrans + 1 - sinceMajorTimeout);
-  }
-  return times;
-}

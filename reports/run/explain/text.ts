@@ -15,7 +15,7 @@ import {
 import { differenceLines } from '../differences.ts';
 import { timelineLines, type StoryRow } from '../story.ts';
 import { ordinaryWriteSeconds, type ExplainedPart } from './parts.ts';
-import { remedyLines, findingLines, testedOnSentence, setOptions } from '../advice-lines.ts';
+import { remedyLines, findingLines, testedOnSentence, setOptions, gainInWords } from '../advice-lines.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
 import type { Saving } from '../../../lab/advice/saving.ts';
 import type { Advice } from '../../../lab/results/advice.ts';
@@ -140,10 +140,10 @@ function changeLines(explanation: Explanation, width: number): string[] {
   ];
 }
 
-function savingRow({ advice, phase, savesSeconds }: Saving): { name: string; value: string; effect: string } {
+function savingRow({ advice, phase, range }: Saving): { name: string; value: string; effect: string } {
   const { change, setting, reason = '' } = advice;
   if (setting === undefined) return { name: phase, value: '', effect: `${change}. ${caveats(advice)}` };
-  const gain = savesSeconds === null ? `${reason}.` : savingText(advice, savesSeconds);
+  const gain = range === undefined ? `${reason}.` : savingText(advice, gainInWords(range));
   return {
     name: setting.name,
     value: `${setting.from} -> ${setting.to}`,
@@ -159,9 +159,9 @@ function caveats(advice: Advice): string {
  * Returns e.g. `saves about 7 s, with keepalive=1.` The caller prints the change's first setting; this adds
  * the others.
  */
-function savingText({ set = [] }: Advice, seconds: number): string {
+function savingText({ set = [] }: Advice, gain: string): string {
   const others = set.slice(1);
-  return `saves about ${aboutSeconds(seconds)}${others.length === 0 ? '' : `, with ${listed(others)}`}.`;
+  return `saves ${gain}${others.length === 0 ? '' : `, with ${listed(others)}`}.`;
 }
 
 /** How long no client could lock a file, by cause, and what would shorten that. */
@@ -177,7 +177,7 @@ function lockLines({ locking, savings }: Explanation, screen: ExplainScreen): st
     .map(({ advice, savesSeconds, savesLockSeconds }) => {
       const { name = '', to = '' } = advice.setting ?? {};
       const risk = savesSeconds === 0 ? ` ${caveats(advice)}` : '';
-      return `${name}=${to} ${savingText(advice, savesLockSeconds)}${risk}`;
+      return `${name}=${to} ${savingText(advice, `about ${aboutSeconds(savesLockSeconds)}`)}${risk}`;
     });
   const lines = evidence
     ? timelineLines(rowsOf(locking.parts, true), screen)

@@ -4,7 +4,7 @@ import { h, type Content, type Html } from '../../shared/html.ts';
 import { confirmedFindings } from '../../../lab/advice/confirmed-findings.ts';
 import { remediesOf } from '../../../lab/advice/remedies.ts';
 import { nonBreaking } from '../../shared/page.ts';
-import { testedOnSentence, setOptions } from '../advice-lines.ts';
+import { testedOnSentence, setOptions, gainInFigures } from '../advice-lines.ts';
 import { splitBrainAdvice } from '../../../lab/advice/split-brain.ts';
 import { savingsOf } from '../../../lab/advice/savings.ts';
 import type { Saving } from '../../../lab/advice/saving.ts';
@@ -40,11 +40,11 @@ export function changeTable(rows: readonly ChangeRow[]): Html {
   )}</tbody></table>`;
 }
 
-function rowOf({ advice, governedBy, savesSeconds, savesLockSeconds }: Saving): ChangeRow {
+function rowOf({ advice, governedBy, range, savesLockSeconds }: Saving): ChangeRow {
   const { change, reason = '', risk = '', set, setting, lines = [] } = advice;
   return {
     saves: [
-      savesSeconds !== null && savesSeconds > 0 && h`<b>${nonBreaking(aboutSeconds(savesSeconds))}</b>`,
+      range && h`<b>${nonBreaking(gainInFigures(range))}</b>`,
       savesLockSeconds > 0 && h`<span>${nonBreaking(`${aboutSeconds(savesLockSeconds)} for locks`)}</span>`,
     ],
     reason: h`${capitalised(reason)} <code>${setting === undefined ? governedBy : `${setting.name}=${setting.from}`}</code>`,

@@ -4,7 +4,6 @@ import { savingsOf, phasesWithoutAdvice } from '../../../lab/advice/savings.ts';
 import { recordWithOpenStall } from '../../fixtures/bad-records.ts';
 import { keptRecord, parseRecord } from '../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
-import { shorterTimeo } from '../../../lab/software/nfs/advice.ts';
 import { setOptions } from '../../../reports/run/advice-lines.ts';
 
 const kept = (name: Parameters<typeof keptRecord>[0]): RunRecord => parseRecord(keptRecord(name), name);
@@ -77,7 +76,7 @@ describe('what could be changed', () => {
   it('counts only up to the next retry of the client', () => {
     // The service was back after 24 s, and its address after 11 s.
     expect(listed(withRetries(4, 28.4))).to.deep.equal([]);
-    expect(listed(withRetries(4, 20, 28.4))).to.deep.equal([['--set deadtime=5', 7]]);
+    expect(listed(withRetries(4, 20, 28.4))).to.deep.equal([['--set deadtime=5', 6]]);
   });
 
   it('counts the pause of a client that comes between the address and the service', () => {
@@ -97,19 +96,8 @@ describe('what could be changed', () => {
   it('is timeo, where a client waited for all of it', () => {
     expect(listed(kept('schema-2-hard-halt'))[0]).to.deep.equal([
       "--set 'nfs.mountOptions=hard,proto=tcp,timeo=100'",
-      30,
+      29,
     ]);
-  });
-
-  it('knows when a client repeats its request with that timeo', () => {
-    const times = (options: string) => shorterTimeo({ 'nfs.mountOptions': options })?.repeatedAfterSeconds;
-    expect(times('hard,timeo=700')).to.deep.equal([10, 30, 40, 60, 70]);
-    expect(times('hard,timeo=1200,retrans=5')).to.deep.equal([10, 30, 60, 70, 90, 120]);
-    expect(times('timeo=300,retrans=0')).to.deep.equal([10, 20, 30]);
-    expect(times('timeo=400,retrans=1')).to.deep.equal([10, 20, 30, 40]);
-    expect(times('timeo=800,retrans=3')).to.deep.equal([10, 30, 40, 50, 70, 80]);
-    expect(times('timeo=50,timeo=300')).to.deep.equal([10, 30]);
-    expect(times('soft')).to.deep.equal([10]);
   });
 
   it('ignores what older records say about deadtime', () => {

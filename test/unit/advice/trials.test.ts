@@ -1,10 +1,10 @@
 import { expect } from 'chai';
-import { mean } from 'simple-statistics';
 import { meanOf, measures, readSeries, type SmallRecord } from '../../../bench/advice/series.ts';
 import { trials, type Trial } from '../../../lab/advice/trials.ts';
 import { savingsOf } from '../../../lab/advice/savings.ts';
-import { testedOnSentence } from '../../../reports/run/advice-lines.ts';
+import { testedOnSentence, gainInWords } from '../../../reports/run/advice-lines.ts';
 import { newValue } from '../../../lab/results/advice.ts';
+import { figureFor, type SavedRange, inWholeSeconds } from '../../../lab/advice/saving.ts';
 
 /** Returns how the runs contradict the advice that `lab` gives for those before the change. */
 function contradictions(
@@ -20,16 +20,22 @@ function contradictions(
   if (pairs.some(({ saving }) => saving === undefined)) return ['not advised'];
   if (pairs.some(({ saved }) => saved <= 0)) return ['a run gained nothing'];
   if (measure === 'EACCES errors') return figures.some((failed) => failed > 0) ? ['writes still fail'] : [];
-  // For some runs, another value is advised. An estimate is a mean over the moments of a fault.
-  const advised = pairs.filter(({ saving }) => saving?.advice.change === set.join(' '));
-  if (advised.length === 0) return [];
-  const promised = mean(
-    advised.map(({ saving }) => saving?.[measure === 'stall' ? 'savesSeconds' : 'savesLockSeconds'] ?? 0),
-  );
-  const saved = mean(advised.map((pair) => pair.saved));
-  return saved >= 0.75 * promised && saved <= 2 * promised
-    ? []
-    : [`promised ${promised} s, saved ${saved} s`];
+  // For some runs, another value is advised.
+  return pairs.flatMap(({ saving, saved }) => {
+    if (saving?.advice.change !== set.join(' ')) return [];
+    const { savesLockSeconds } = saving;
+    const lockRange = { leastSeconds: savesLockSeconds, mostSeconds: savesLockSeconds };
+    const range = (measure === 'stall' ? saving.range : undefined) ?? lockRange;
+    return isAsPromised(saved, range) ? [] : `promised ${gainInWords(range)}, saved ${saved} s`;
+  });
+}
+
+/** A figure must be within 25 % or one second of the measured saving, and a range must contain it. */
+function isAsPromised(saved: number, range: SavedRange): boolean {
+  const figure = figureFor(range);
+  if (figure !== undefined) return Math.abs(figure - saved) <= Math.max(1, 0.25 * saved);
+  const { leastSeconds, mostSeconds } = inWholeSeconds(range);
+  return saved >= leastSeconds && saved <= mostSeconds;
 }
 
 describe('advice', () => {

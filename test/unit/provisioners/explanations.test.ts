@@ -191,7 +191,7 @@ describe('advice of a stack', () => {
     for (const stack of stacks) {
       const own = settings(stack, {});
       const detections = [...shorterDeadtimes(own), ...shorterTokens(own)].map(({ advice }) => advice);
-      const all = [...detections, shorterGrace(own), shorterTimeo(own)?.advice, noFailback(own)];
+      const all = [...detections, shorterGrace(own), shorterTimeo(own), noFailback(own)];
       const sets = all.map((advice) => advice?.set).filter((set) => set !== undefined);
       expect(sets, stack.name).not.to.be.empty;
       for (const set of sets)
