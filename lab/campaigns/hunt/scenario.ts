@@ -29,6 +29,7 @@ import { faultsWindow, repairWindow } from '../../results/clients/final-repair.t
 import { allowingOutage, servedWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 import { restarts } from '../../results/events/fault-effects.ts';
+import { serviceStays } from '../../checks/service-stays.ts';
 
 const operatorActions = ['heal', 'move', 'reattach', 'run'];
 export const actionNames = [...operatorActions, 'slow-start', ...namedFaults.map(({ name }) => name)];
@@ -38,8 +39,11 @@ type Servers = Record<Role, string>;
 interface NamedSteps {
   name: string;
   title?: string | undefined;
-  /** `outage` allows that the service comes back only through the repair. */
-  expect?: 'outage' | undefined;
+  /**
+   * `outage` allows that the service comes back only through the repair. `no-takeover` demands that it stays on
+   * its server.
+   */
+  expect?: 'outage' | 'no-takeover' | undefined;
   steps: readonly Step[];
 }
 
@@ -82,6 +86,7 @@ export function scenarioOf({ name, title, expect, steps }: NamedSteps): Scenario
       measurementSound,
       neverTwoActive,
       ...(expect === 'outage' ? [servedWhenOwed, serviceReturns].map(allowingOutage) : [servedWhenOwed]),
+      ...(expect === 'no-takeover' ? [serviceStays] : []),
       stallWhenOwed,
       replicasIdentical,
       redundancyRestored,

@@ -12,7 +12,7 @@ import { readYaml, yamlErrorOf } from '../../util/input/yaml.ts';
 
 const StepsFile = strictShape({
   title: z.string().min(1).optional(),
-  expect: oneOf(['outage']).optional(),
+  expect: oneOf(['outage', 'no-takeover']).optional(),
   steps: z.array(OwnStep).min(1).max(50),
 });
 
@@ -28,6 +28,11 @@ export async function readStepsFile(file: string, builtIn: readonly Scenario[]):
     const line = lineOf(['steps', n, 'do']);
     if (!actionNames.includes(action))
       throw new UsageError(`${line}: unknown action ${inQuotes(action)}`, didYouMean(action, actionNames));
+    if (action === 'move' && parsed.data.expect === 'no-takeover')
+      throw new UsageError(
+        `${line}: a move is a takeover, but the file expects none`,
+        'remove one of the two',
+      );
     const hint = 'for example: { do: run, on: active, command: exportfs -ra }';
     if (action === 'run' && (command === undefined || options !== undefined))
       throw new UsageError(`${line}: run takes a command, and no options`, hint);

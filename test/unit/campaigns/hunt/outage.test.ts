@@ -46,7 +46,7 @@ describe("an outage that only lab's repair ends", () => {
       expect([failed(record), failed(judgeRun(record, undefined))]).to.deep.equal([[], []]);
   });
 
-  it('is the only thing that a scenario can expect', async () => {
+  it('cannot be expected with a misspelt word', async () => {
     expect((await failureOf(scenarioWith('expect: outages'))).message).to.match(
       /unknown value 'outages'.*outage/,
     );
