@@ -129,7 +129,7 @@ export function vagrantMachine(context: CliContext, config: LabConfig, why: stri
   const folder = join(home, name);
   const run = async (work: Parameters<WithMachine>[0], progress: Progress): Promise<void> => {
     progress.note(
-      `drbdadm, Corosync and the tools of Pacemaker run in a small virtual machine, because ${why}`,
+      `drbdadm, Corosync, keepalived and the tools of Pacemaker run in a small virtual machine, because ${why}`,
     );
     const provider = await openProvider(await vagrantProviderName(env, config), {
       home,

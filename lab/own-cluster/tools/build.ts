@@ -14,7 +14,7 @@ const suite = 'bookworm';
 /** The packages are only unpacked. Installing them would take three times as long. */
 const options = [
   '--variant=extract',
-  '--include=pacemaker,pacemaker-cli-utils,corosync,crmsh,pcs,python3-packaging,drbd-utils,resource-agents',
+  '--include=pacemaker,pacemaker-cli-utils,corosync,crmsh,pcs,python3-packaging,drbd-utils,resource-agents,keepalived',
   '--include=bash,dash,coreutils,util-linux,grep,sed,mawk,findutils,hostname,debianutils,libc-bin',
   // Import the modules now to cache their bytecode, which Python cannot do later in the read-only sandbox.
   '--extract-hook=chroot "$1" env -i HOME=/tmp USER=root PATH=/usr/bin /usr/bin/python3 -c "import crmsh.main, crmsh.ui_root, pcs.app, concurrent.futures.thread"',
@@ -26,7 +26,10 @@ const options = [
 const tarSelection =
   '--exclude=etc/apt --exclude=usr/share/doc --exclude=usr/share/man --exclude=usr/share/locale bin sbin lib lib64 usr etc';
 
-/** Returns the folder with drbdadm, Corosync and the tools of Pacemaker. It is built the first time. */
+/**
+ * Returns the folder with drbdadm, Corosync, keepalived and the tools of Pacemaker. It is built the first
+ * time.
+ */
 export async function ensureTools(
   progress: Progress,
   signal: AbortSignal,
@@ -43,7 +46,7 @@ export async function ensureTools(
       target: id,
       activity: 'building',
       what: 'the tools of the audit',
-      title: 'fetch drbdadm, Corosync and the tools of Pacemaker',
+      title: 'fetch drbdadm, Corosync, keepalived and the tools of Pacemaker',
       waitMs: 600_000,
       find: () => Promise.resolve(existsSync(join(root, 'usr/sbin/crm_verify')) ? root : undefined),
       build: async ({ work, out }, inner) => {

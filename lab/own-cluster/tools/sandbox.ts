@@ -5,7 +5,13 @@ import { diesWithParent, lastLines, runProgram } from '../../util/programs/run-p
 
 /** Runs one of the Python scripts in this folder in the sandbox. The request and the answer are JSON. */
 export type Tools = (
-  program: 'read-drbd.py' | 'read-cib.py' | 'ask-agents.py' | 'ask-scheduler.py' | 'ask-corosync.py',
+  program:
+    | 'read-drbd.py'
+    | 'read-cib.py'
+    | 'ask-agents.py'
+    | 'ask-scheduler.py'
+    | 'ask-corosync.py'
+    | 'ask-keepalived.py',
   request: unknown,
 ) => Promise<unknown>;
 
