@@ -1,6 +1,7 @@
 // Recognises keepalived files that belong to different servers of one cluster, whatever they are called.
 import { basename } from 'node:path/posix';
 import { blocksOf, entriesOf, sectionsOf, subjectOf } from './formats/keepalived-blocks.ts';
+import { ensureWithinLimits } from './formats/keepalived-limits.ts';
 import { UnreadableError, linesOf, sourcesOf, valueOf, type Option, type Source } from './source.ts';
 
 /**
@@ -64,11 +65,13 @@ function areNumberedLikeServers(files: readonly Source[]): boolean {
  * Returns the keepalived.conf of each server, or nothing if it is unclear which files those are. They must
  * have addresses in common, and differ in their roles, by their settings or their names; files with the same
  * role are more likely variants for one server, unless they are equal and numbered.
+ * @throws UsageError if a file is too large
  */
 export function keepalivedServerFiles(sources: readonly Source[]): Source[] {
   const candidates = sourcesOf({ sources }, 'keepalived').filter(
     ({ file, path }) => path === undefined && !disusedPath.test(file),
   );
+  for (const { file, text } of candidates) ensureWithinLimits(file, text);
   if (candidates.length < 2) return [];
   try {
     const files = candidates.map(vrrpFileOf);

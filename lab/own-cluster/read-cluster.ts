@@ -26,8 +26,8 @@ import { asSentence } from '../util/text/sentence.ts';
 import { UnreadableError, nameOf, firstLineOf, unreadable, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
 import { isOlderThan } from './versions.ts';
-import { readKeepalived } from './formats/keepalived.ts';
 import { followResourceScripts } from './formats/resource-scripts.ts';
+import { readTestedKeepalived } from './formats/keepalived-config-test.ts';
 import { readSbd } from './formats/sbd.ts';
 
 type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
@@ -217,7 +217,7 @@ async function readConfiguration(
     corosync: await readBest('corosync', readCorosync),
     sbd: all('sbd').flatMap(readSbd),
     keepalived: await readBest('keepalived', (source) =>
-      readKeepalived(source, all('verbatim'), all('fstab')[0]),
+      readTestedKeepalived(source, all('verbatim'), all('fstab')[0], tools),
     ),
     exports: (await readOrReport(() => all('exports').flatMap(readExports))) ?? [],
     nfsConf: (await readOrReport(() => readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped))) ?? [],

@@ -11,7 +11,7 @@ describe('a cluster with keepalived', () => {
   const conf = (from: string | RegExp, to: string) => edited(plain, 'keepalived.conf', from, to);
   const start = (from: string | RegExp, to: string) => edited(plain, 'start.sh', from, to);
   const newFindings = async (files: Files) =>
-    (await verdictsOf(files)).filter((each) => !each.startsWith('no-fencing'));
+    (await verdictsOf(files)).filter((each) => !/^(?:no-fencing|stale-takeover)/.test(each));
   const isUnwatched = async (files: Files) =>
     (await findingsOf(folderWith(files))).some(({ id }) => id === 'unwatched');
 

@@ -1,6 +1,7 @@
 import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import type { Answers } from './ask/answers.ts';
+import { copiedLater } from './copied-later.ts';
 import { missingParts, unparsedParts } from './coverage.ts';
 import { differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
 import { brokenChains } from './data/broken-chains.ts';
@@ -17,7 +18,7 @@ import {
 } from './fencing.ts';
 import { severities, type AuditFinding, type Rule } from './finding.ts';
 import { addressBeforeLun } from './iscsi.ts';
-import { forcedPromotion, stopKeepsDisk } from './keepalived.ts';
+import { forcedPromotion, promotesStaleData, stopKeepsDisk } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, clientList, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
 import { noFencing } from './no-fencing.ts';
@@ -34,7 +35,7 @@ import { auditElection } from './vrrp/audit-election.ts';
 
 const rules: readonly Rule[] = [
   ...[noFencing, sameController, skipsFencing, fenceDelayTooLong, fenceRace],
-  ...[forcedPromotion, stopKeepsDisk],
+  ...[forcedPromotion, stopKeepsDisk, promotesStaleData, copiedLater],
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],

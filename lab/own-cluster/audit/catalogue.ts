@@ -32,6 +32,19 @@ const entries = {
     scenario: 'planned-switchover',
     source: 'keepalived.conf(5), shutdown_script; keepalived, vrrp_daemon.c',
   },
+  'never-demoted': {
+    finds: 'keepalived moves the address away from a running server, but no script demotes DRBD there',
+    source: 'keepalived.conf(5), notify_backup and notify_fault',
+  },
+  'drops-clients': {
+    finds: 'keepalived drops the packets to its own address, because of vrrp_strict or no_accept',
+    source: 'keepalived.conf(5), no_accept; keepalived, vrrp.c',
+  },
+  'script-not-run': {
+    finds:
+      'keepalived ignores a script for lack of a user, or runs a command without the shell that it needs',
+    source: 'keepalived.conf(5), script_user; keepalived, notify.c',
+  },
   'wrong-unicast-address': {
     finds: 'keepalived sends from the address of a peer, or a server sends only to itself',
     source: 'keepalived.conf(5), unicast_src_ip',
@@ -96,6 +109,10 @@ const entries = {
   'async-replication': {
     finds: 'DRBD, PostgreSQL or Redis acknowledges writes before its peer has stored them',
     source: 'drbd.conf(5), protocol; ocf_heartbeat_pgsql(7), rep_mode',
+  },
+  'copied-later': {
+    finds: 'the data is on local disks, and a program such as lsyncd or rsync copies it later',
+    source: 'lsyncd(1); rsync(1)',
   },
   'no-flushes': {
     finds: 'DRBD does not flush the cache of its disk',
@@ -231,8 +248,8 @@ const entries = {
     source: 'the metadata of the agents and daemons, and their manuals',
   },
   rejected: {
-    finds: 'an error that crm_verify, Corosync or a resource agent reports',
-    source: 'crm_verify(8); corosync(8)',
+    finds: 'an error that crm_verify, Corosync, keepalived or a resource agent reports',
+    source: 'crm_verify(8); corosync(8); keepalived(8), --config-test',
   },
   'servers-differ': { finds: 'a line, file or secret that differs between the servers' },
   'not-checked': { finds: 'an important part is missing, empty or unreadable; the exit code is 2' },

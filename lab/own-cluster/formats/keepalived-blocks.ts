@@ -1,4 +1,5 @@
 // The syntax of keepalived.conf: blocks, options and lists.
+import { withoutSecrets } from '../../util/text/secrets.ts';
 import { statementsOf, unreadable, type Line, type Option, type Place } from '../source.ts';
 
 /** A named block at the top level of keepalived.conf. */
@@ -17,7 +18,12 @@ export interface Block extends Option {
   /** The value with its quotes. */
   written: string;
   children: Block[];
+  /** The place of its closing brace, if it has braces. */
+  end?: Place;
 }
+
+/** keepalived's own blocks are at most five deep. */
+const maxDepth = 50;
 
 export function blocksOf(lines: Line[]): Block[] {
   const top: Block[] = [];
@@ -28,15 +34,34 @@ export function blocksOf(lines: Line[]): Block[] {
       const siblings = open.at(-1)?.children ?? top;
       const [name = '', ...words] = part.trim().replace(/["']/g, '').split(/\s+/);
       const written = part.trim().replace(/^\S+\s*/, '');
-      if (name === '{') open.push(siblings.at(-1) ?? { name, value: '', written: '', at, children: [] });
-      else if (name === '}') {
-        if (open.pop() === undefined) throw unreadable(at, 'this } closes no block', 'remove it');
+      if (name === '{') {
+        if (open.length >= maxDepth)
+          throw unreadable(at, 'the blocks are nested too deeply', 'add the missing }');
+        open.push(siblings.at(-1) ?? { name, value: '', written: '', at, children: [] });
+      } else if (name === '}') {
+        const closed = open.pop();
+        if (closed === undefined) throw unreadable(at, 'this } closes no block', 'remove it');
+        closed.end = at;
       } else if (name !== '') siblings.push({ name, value: words.join(' '), written, at, children: [] });
     }
   const [unclosed] = open;
   if (unclosed !== undefined)
     throw unreadable(unclosed.at, `the block ${unclosed.name} does not end`, 'add a }');
   return top;
+}
+
+export interface NestedBlock {
+  block: Block;
+  /** The blocks that contain it, the outermost first. */
+  parents: Block[];
+}
+
+/** Returns the blocks and options of all levels, in the order of the file. */
+export function nestedBlocks(blocks: readonly Block[], parents: Block[] = []): NestedBlock[] {
+  return blocks.flatMap((block) => [
+    { block, parents },
+    ...nestedBlocks(block.children, [...parents, block]),
+  ]);
 }
 
 /** Each line of a list, such as virtual_ipaddress, becomes an option with the name of that list. */
@@ -75,4 +100,15 @@ export function parametersOf(lines: readonly Line[]): Map<string, string> {
     if (name !== undefined) parameters.set(name, value.replace(/\s[#!].*|["']/g, '').trim());
   }
   return parameters;
+}
+
+/**
+ * Replaces the no-break spaces of text that was copied from a web page. A file of keepalived keeps them, so
+ * that keepalived can judge them, except where they would keep lab from recognising a secret.
+ */
+export function withPlainSpaces(text: string): string {
+  const plain = (some: string): string => some.replaceAll('\u00a0', ' ');
+  if (!text.includes('\u00a0')) return text;
+  if (!/^[^\S\n]*(?:vrrp_instance|vrrp_script|global_defs)\s/m.test(text)) return plain(text);
+  return text.replace(/\S.*/g, (line) => (withoutSecrets(plain(line)) === plain(line) ? line : plain(line)));
 }

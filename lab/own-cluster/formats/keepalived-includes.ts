@@ -5,6 +5,9 @@ type Text = Pick<Source, 'file' | 'text'>;
 
 export const include = /^\s*include[rmwba]?\s+"?([^"\s]+)/;
 
+/** Matches a line with a variable, a condition or a loop. */
+export const unevaluatedLine = /^\s*[$@~]/;
+
 /**
  * Returns the lines of keepalived.conf with its includes expanded. An include that matches no file is left in
  * place.

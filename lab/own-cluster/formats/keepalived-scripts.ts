@@ -1,7 +1,7 @@
 // Follows the command lines in keepalived.conf into the user's scripts.
 import { basename, dirname, join } from 'node:path/posix';
 import { groupBy } from '../../util/group-by.ts';
-import { followWithHelpers, type Followed } from '../shell/with-helpers.ts';
+import { followWithHelpers, type Followed, type PlacedCommand } from '../shell/with-helpers.ts';
 import { linesOf, placeText, statementsOf, type Line, type Place, type Source } from '../source.ts';
 import type { Block } from './keepalived-blocks.ts';
 import { startedBy, type Started, type Unchecked } from './notify-scripts.ts';
@@ -19,7 +19,13 @@ export interface Call {
   /** What it promotes, mounts or starts when the server becomes master. */
   started: Started[];
   unchecked: Unchecked[];
+  /** The commands that it runs when the server enters each of these states. */
+  commandsIn: Record<State, PlacedCommand[]>;
+  /** False if it runs a script that is missing, or that lab cannot follow. */
+  isFollowed: boolean;
 }
+
+export type State = 'MASTER' | 'BACKUP' | 'FAULT';
 
 /** Matches the paths of system programs, as opposed to the user's scripts. */
 const systemProgramPath = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;
@@ -27,7 +33,7 @@ const interpreter = /^(?:(?:\S*\/)?(?:sudo|env|(?:ba|da)?sh|perl|python[\d.]*)(?
 /** Matches the path of a file that a script needs, which the twin must therefore have too. */
 const helperPath = /[^\s"'`=;&|()]*\/[\w.-]+\.sh(?![\w.])|\/(?:etc\/keepalived|usr\/local\/s?bin)\/[\w./-]+/g;
 
-const isOtherLanguage = ({ file, text }: Source): boolean =>
+export const isOtherLanguage = ({ file, text }: Source): boolean =>
   text.startsWith('#!') ? !/^.*\b(?:ba|da|k|z)?sh\b/.test(text) : /\.(?:py|pl|rb)$/.test(file);
 
 const isShellScript = (source: Source): boolean =>
@@ -49,12 +55,28 @@ export function callsOf(
       ({ name, children }) =>
         children.length === 0 && /^(?:notify\w*|(?:startup_|shutdown_)?script)$/.test(name),
     );
-  return options.map((option) => {
-    const files = filesOf(option, copied);
-    if (option.name !== 'notify_master' && option.name !== 'notify') return { option, ...files, started: [] };
-    const { started, unchecked } = takeoverOf(option, files.scripts, copied, fstab);
-    return { option, ...files, started, unchecked: [...files.unchecked, ...unchecked] };
-  });
+  return options.map((option) => callOf(option, copied, fstab));
+}
+
+function callOf(option: Block, copied: readonly Source[], fstab: Source | undefined): Call {
+  const files = filesOf(option, copied);
+  const runsIn = (state: State): boolean => ['notify', `notify_${state.toLowerCase()}`].includes(option.name);
+  const followedIn = (state: State): Followed[] =>
+    runsIn(state) ? followInState(option, state, files.scripts, copied) : [];
+  const master = followedIn('MASTER');
+  const backup = followedIn('BACKUP');
+  const fault = followedIn('FAULT');
+  const commandsOf = (followed: readonly Followed[]): PlacedCommand[] =>
+    followed.flatMap(({ commands }) => commands);
+  const commandsIn = { MASTER: commandsOf(master), BACKUP: commandsOf(backup), FAULT: commandsOf(fault) };
+  const isFollowed =
+    files.unchecked.length === 0 &&
+    files.scripts.every(({ source }) => source !== undefined && !isOtherLanguage(source)) &&
+    [...master, ...backup, ...fault].every(({ gaps }) => gaps.length === 0);
+  const call = { option, ...files, started: [], commandsIn, isFollowed };
+  if (!runsIn('MASTER')) return call;
+  const { started, unchecked } = takeoverOf(master, files.scripts, fstab);
+  return { ...call, started, unchecked: [...files.unchecked, ...unchecked] };
 }
 
 /** Returns the command that keepalived runs. It passes the new state only to the script of `notify`. */
@@ -114,21 +136,29 @@ function filesOf(
   return { statements: own.flatMap((each) => withHelpers(each, dirname(path))), scripts, unchecked };
 }
 
-/** Works out what a notify script does when the server becomes master. */
-function takeoverOf(
+function followInState(
   option: Block,
+  state: State,
   scripts: readonly CalledScript[],
   copied: readonly Source[],
-  fstab: Source | undefined,
-): Pick<Call, 'started' | 'unchecked'> {
-  const sources = scripts.flatMap(({ source }) => source ?? []);
-  const followed = [follow([commandLineOf(option, 'MASTER')], option, copied)];
+): Followed[] {
+  const followed = [follow([commandLineOf(option, state)], option, copied)];
   // Another program, such as flock, may run a script that is only named. Its arguments are then unknown.
-  for (const source of sources.filter(isShellScript)) {
+  for (const source of scripts.flatMap((each) => each.source ?? []).filter(isShellScript)) {
     const [first, ...rest] = linesOf(source);
     const isFollowed = followed.some(({ helpers }) => helpers.includes(source));
     if (first !== undefined && !isFollowed) followed.push(follow([first, ...rest], option, copied));
   }
+  return followed;
+}
+
+/** Works out what a notify script does when the server becomes master. */
+function takeoverOf(
+  followed: readonly Followed[],
+  scripts: readonly CalledScript[],
+  fstab: Source | undefined,
+): Pick<Call, 'started' | 'unchecked'> {
+  const sources = scripts.flatMap(({ source }) => source ?? []);
   const { started, unchecked } = startedBy(
     followed.flatMap(({ commands }) => commands),
     fstab,

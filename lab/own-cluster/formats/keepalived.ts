@@ -3,9 +3,9 @@ import type { Resource } from '../cluster.ts';
 import { optionOf, placeText, valueOf, type Line, type Option, type Place, type Source } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { ResourceLine } from './heartbeat.ts';
-import { blocksOf, entriesOf, sectionsOf, subjectOf, type Section } from './keepalived-blocks.ts';
-import { joinKeepalived } from './keepalived-includes.ts';
-import { callsOf, type CalledScript } from './keepalived-scripts.ts';
+import { blocksOf, entriesOf, sectionsOf, subjectOf, type Block, type Section } from './keepalived-blocks.ts';
+import { joinKeepalived, unevaluatedLine } from './keepalived-includes.ts';
+import { callsOf, type Call, type CalledScript } from './keepalived-scripts.ts';
 import type { Started, Unchecked } from './notify-scripts.ts';
 
 export interface Keepalived {
@@ -30,6 +30,27 @@ export interface Keepalived {
   virtualServers: Section[];
   /** What lab cannot evaluate. */
   unchecked: Unchecked[];
+  /** What each check and notify script runs. */
+  calls: Call[];
+  /** What keepalived says about the file; undefined if it was not asked. */
+  configTest?: ConfigTest | undefined;
+}
+
+/** A message of `keepalived --config-test`. */
+export interface Complaint {
+  text: string;
+  /** The line that it is about, if keepalived names one. */
+  line: Line | undefined;
+  /** The option on that line, preceded by the blocks that contain it. Empty for a line such as `}`. */
+  path: Block[];
+}
+
+export interface ConfigTest {
+  complaints: Complaint[];
+  /** True if keepalived crashed during the test. */
+  hasCrashed: boolean;
+  /** The options that were not tested, because a later release has introduced them. */
+  newer: { name: string; since: string; at: Place }[];
 }
 
 /**
@@ -44,38 +65,51 @@ export interface Instance extends ResourceLine {
   section: Section;
   /** The vrrp_sync_group that lists it. */
   group: Section | undefined;
+  /** Its notify scripts, and those of its sync group. */
+  calls: Call[];
 }
 
 /** @param copied the user's scripts, and the files that keepalived.conf may include */
 export function readKeepalived(source: Source, copied: readonly Source[], fstab?: Source): Keepalived {
   const lines = joinKeepalived(source, copied);
-  const blocks = blocksOf(lines);
+  return keepalivedOf(source, lines, blocksOf(lines), copied, fstab);
+}
+
+export function keepalivedOf(
+  source: Source,
+  lines: Line[],
+  blocks: readonly Block[],
+  copied: readonly Source[],
+  fstab: Source | undefined,
+): Keepalived {
   const calls = callsOf(blocks, copied, fstab);
+  const callsByLine = groupBy(calls, ({ option }) => option.name + placeText(option.at));
   const scripts = calls.flatMap((call) => call.scripts);
   const gaps = calls.flatMap((call) => call.unchecked);
   // A loop, or a script that several options call, has the same gap more than once.
   const unchecked = [...groupBy(gaps, ({ text, at }) => placeText(at) + text).values()].map(
     ([first]) => first,
   );
-  for (const { at } of lines.filter(({ text }) => /^\s*[$@~]/.test(text)).slice(0, 1))
+  for (const { at } of lines.filter(({ text }) => unevaluatedLine.test(text)).slice(0, 1))
     unchecked.push({
       text: 'This file has variables ($), conditions (@) or loops (~), which lab does not evaluate',
       at,
       remedy: 'Write them out, in a copy of the file for each server.',
     });
   const groups = sectionsOf(blocks, 'vrrp_sync_group');
+  const members = groups.map((group) => new Set(membersOf(group)));
   const instances = sectionsOf(blocks, 'vrrp_instance').map((section): Instance => {
     const { name, at } = section;
-    const group = groups.find((each) => membersOf(each).includes(name));
+    const group = groups.find((_, n) => members[n]?.has(name));
     const options = [...(group?.options ?? []), ...section.options];
-    const started = options.flatMap(
-      (each) => calls.find(({ option }) => option.name === each.name && option.at === each.at)?.started ?? [],
-    );
+    const own = options.flatMap((each) => callsByLine.get(each.name + placeText(each.at)) ?? []);
+    const started = own.flatMap((call) => call.started);
+    const nic = valueOf(options, 'interface');
     const addresses = options
       .filter((each) => each.name === 'virtual_ipaddress')
-      .flatMap((each) => addressOf(each, options));
+      .flatMap((each) => addressOf(each, nic));
     const resources = [...addresses, ...distinctResources(started)];
-    return { name, node: '', at, options, section, group, resources };
+    return { name, node: '', at, options, section, group, resources, calls: own };
   });
   const checks = sectionsOf(blocks, 'vrrp_script');
   const processes = sectionsOf(blocks, 'vrrp_track_process');
@@ -93,6 +127,7 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
     commands,
     virtualServers,
     unchecked,
+    calls,
   };
 }
 
@@ -153,8 +188,8 @@ function distinctResources(started: readonly Started[]): Resource[] {
   );
 }
 
-function addressOf({ value, at }: Option, options: readonly Option[]): Resource[] {
+function addressOf({ value, at }: Option, defaultNic: string | undefined): Resource[] {
   const [ip = '', mask] = value.replace(/ .*/, '').split('/');
-  const nic = /\bdev (\S+)/.exec(value)?.[1] ?? valueOf(options, 'interface');
+  const nic = /\bdev (\S+)/.exec(value)?.[1] ?? defaultNic;
   return isIPv4(ip) || ip.includes(':') ? [resource('IPaddr2', { ip, cidr_netmask: mask, nic }, at)] : [];
 }

@@ -1,4 +1,4 @@
-// Finds what the commands of keepalived's notify scripts promote, mount and start.
+// Finds what the commands of keepalived's notify scripts promote, mount and start, and what they give up.
 import { basename } from 'node:path/posix';
 import { isDeepStrictEqual } from 'node:util';
 import { textsOf, type Text } from '../shell/command.ts';
@@ -55,10 +55,57 @@ export function startedBy(
   return { started: placed, unchecked };
 }
 
+/** Something that a script stops, unmounts or demotes. */
+export interface Released {
+  kind: 'service' | 'mount' | 'drbd';
+  /** Undefined if it concerns all of its kind, or the script does not show which. */
+  name: string | undefined;
+  /** True if the command surely runs, on this server, and nothing starts the service again. */
+  isCertain: boolean;
+}
+
+/** Returns what commands stop, unmount or demote. */
+export function releasedBy(commands: readonly PlacedCommand[]): Released[] {
+  const reached = commands.filter(({ runs, program }) => runs !== 'never' && !printers.includes(program));
+  const restarted = startedBy(reached, undefined).started.map(({ type }) => type);
+  return reached.flatMap((command) => {
+    const isSure = command.runs === 'always' && !command.isRemote;
+    const direct = releasesOf(toolCallOf(command));
+    if (direct.length === 0)
+      return releasesOf(mentionedCallOf(command)).map((each) => ({ ...each, isCertain: false }));
+    return direct.map((each) => ({ ...each, isCertain: isSure && !restarted.includes(each.name ?? '') }));
+  });
+}
+
+function releasesOf([tool, ...given]: readonly Text[]): Omit<Released, 'isCertain'>[] {
+  const program = basename(tool?.text ?? '');
+  const operands = operandsAmong(given);
+  const [first, second] = textsOf(operands);
+  const released = (kind: Released['kind'], words: readonly (Text | undefined)[]) =>
+    (words.length === 0 ? [undefined] : words).map((word) => ({
+      kind,
+      name:
+        word?.isKnown === true && word.text !== 'all'
+          ? word.text.replace(/\.service$|(?<=.)\/$/, '')
+          : undefined,
+    }));
+  if (program === 'umount') return released('mount', operands);
+  if (/^drbd(?:adm|setup)$/.test(program)) {
+    const verb = operands.findIndex(({ text, isKnown }) => !isKnown || /^(?:secondary|down)$/.test(text));
+    if (verb < 0) return [];
+    return released('drbd', program === 'drbdadm' ? operands.slice(verb + 1) : []);
+  }
+  if (tool !== undefined && isInitScript(tool.text))
+    return first === 'stop' ? released('service', [{ ...tool, text: program }]) : [];
+  if (program === 'service') return second === 'stop' ? released('service', operands.slice(0, 1)) : [];
+  const stops = first === 'stop' || (first === 'disable' && textsOf(given).includes('--now'));
+  return program === 'systemctl' && stops ? released('service', operands.slice(1)) : [];
+}
+
 const isInitScript = (path: string): boolean => /^\/etc\/(?:rc\.d\/)?init\.d\/[^/]+$/.test(path);
 
 function fromFirstTool(words: readonly Text[]): readonly Text[] {
-  const tools = ['drbdadm', 'mount', 'systemctl', 'service'];
+  const tools = ['drbdadm', 'mount', 'umount', 'systemctl', 'service'];
   const first = words.findIndex(({ text }) => tools.includes(basename(text)) || isInitScript(text));
   return first < 0 ? [] : words.slice(first);
 }

@@ -3,6 +3,7 @@ import { decodeText } from '../../util/input/decode-text.ts';
 import { count, listed } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
+import { withPlainSpaces } from '../formats/keepalived-blocks.ts';
 import { joinKeepalived } from '../formats/keepalived-includes.ts';
 import { firstLineOf, unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
 import { byServer } from '../choose-sources.ts';
@@ -257,5 +258,5 @@ async function readTexts(
 
 /** Decodes a file, and replaces the no-break spaces of text that was copied from a web page. */
 function decoded(bytes: Buffer): string {
-  return decodeText(bytes).replaceAll('\u00a0', ' ');
+  return withPlainSpaces(decodeText(bytes));
 }

@@ -51,7 +51,7 @@ const kindsByContent: readonly (readonly [RegExp, Kind])[] = [
     'crmsh',
   ],
   [/^SBD_(?:DEVICE|WATCHDOG_\w+|PACEMAKER)=|^Timeout \(msgwait\)/m, 'sbd'],
-  [/^[ \t]*vrrp_instance[ \t]/m, 'keepalived'],
+  [/^[ \t\u00a0]*vrrp_instance[ \t\u00a0]/m, 'keepalived'],
   [/^[ \t]*totem[ \t]*\{/m, 'corosync'],
   [/^[ \t]*(?:common|resource[ \t]+\S+?)\s*\{|\busage-count\s+\w+\s*;/m, 'drbd'],
   [/^[ \t]*(?:deadtime|auto_failback|initdead|bcast|ucast)[ \t]+\S/im, 'ha.cf'],

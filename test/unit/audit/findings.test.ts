@@ -124,11 +124,12 @@ const bad: [Files, ...string[]][] = [
   [withWatchdog(pacemaker), 'sbd-without-majority crm.txt:18'],
   [withWatchdog(pacemaker, 'have-watchdog=false'), 'watchdog-without-sbd crm.txt:18'],
   [withVote(5), 'watchdog-before-vote etc/default/sbd:1'],
-  [filesOf('keepalived'), 'no-fencing start.sh:5'],
+  [filesOf('keepalived'), 'no-fencing start.sh:5', 'stale-takeover web.res:1'],
   [
     edited(filesOf('keepalived'), 'start.sh', 'primary', 'primary --force'),
     'no-fencing start.sh:5',
     'forced-promotion start.sh:5',
+    'stale-takeover web.res:1',
   ],
   [edited(heartbeat, 'ha.cf', /^stonith/gm, '#stonith'), 'no-fencing ha.cf:7'],
   [crm(/$/, 'property stonith-enabled=no\n'), 'no-fencing crm.txt:18'],

@@ -46,3 +46,9 @@ export function servers(...texts: string[]): Files {
 
 /** Returns the files of ash, with the priority 110, and yew, with 100. */
 export const pair = (textFor: (priority: number) => string): Files => servers(textFor(110), textFor(100));
+
+/** Adds a list of packages that names the release of keepalived. */
+export const onRelease = (release: string, files: Files): Files => ({
+  ...files,
+  'packages.txt': `ii  keepalived  1:${release}-1  amd64\n`,
+});

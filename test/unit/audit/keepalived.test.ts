@@ -4,13 +4,11 @@ import { keepsFromStarting } from '../../../lab/own-cluster/audit/finding.ts';
 import { clusterSummary } from '../../../lab/own-cluster/audit/summary.ts';
 import { takenOnTrust } from '../../../lab/own-cluster/audit/trust.ts';
 import { holdersOf, settle } from '../../../lab/own-cluster/audit/vrrp/election.ts';
-import { electionOutcomes } from '../../../lab/own-cluster/audit/vrrp/outcomes.ts';
 import type { Router } from '../../../lab/own-cluster/audit/vrrp/routers.ts';
 import { serversOf } from '../../../lab/own-cluster/audit/vrrp/servers.ts';
-import { collect } from '../../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../../lab/own-cluster/read-cluster.ts';
-import { edited, filesOf, folderWith, type Files } from '../../own-clusters/files.ts';
+import { edited, filesOf, type Files } from '../../own-clusters/files.ts';
 import { auditWithStoredAnswers } from './audit-files.ts';
+import { keepalivedAudit } from './keepalived-audit.ts';
 import {
   back,
   block,
@@ -23,24 +21,6 @@ import {
   tracks,
   unicast,
 } from './keepalived-files.ts';
-import { expectOneSeverity } from './severity.ts';
-
-const noTools = () => Promise.reject(new Error('the files of keepalived need no tool'));
-const clusterOf = async (files: Files) => await readCluster(await collect(folderWith(files)), noTools);
-
-/** Returns the severity, id, place and text of each finding that is not a note. */
-async function verdictsOf(files: Files): Promise<string[]> {
-  const findings = audit(await clusterOf(files));
-  expectOneSeverity(findings);
-  return findings
-    .filter(({ severity }) => severity !== 'note')
-    .map(({ severity, id, file, line, message, consequence }) => {
-      const text = id === 'not-checked' ? message : `${message} ${consequence}`;
-      return `${severity} ${id} ${file}:${line}: ${text}`;
-    });
-}
-
-const rowsOf = async (files: Files) => electionOutcomes(await clusterOf(files)).map((row) => row.join(': '));
 
 const weighted = (weight: number, ...more: string[]) =>
   pair((priority) => conf(check(weight), front(priority, tracks('web'), ...more)));
@@ -52,7 +32,7 @@ const withScript = (weight: number, script: string, ...more: string[]): Files =>
   ),
   'web.sh': `#!/bin/sh\n${script}\n`,
 });
-const onlyOnMaster = (weight: number) => withScript(weight, 'ip address | grep -q 192.0.2.50');
+const onlyOnMaster = (weight: number) => withScript(weight, '[ "$(ip address | grep -c 192.0.2.50)" -gt 0 ]');
 const stays = 'When the check web fails on ash, nothing takes over.';
 const bothHold = 'Even without a failure, ash and yew both hold 192.0.2.50.';
 const wrongAddress =
@@ -138,7 +118,7 @@ const faulty: Record<string, [Files, ...string[]]> = {
   ],
   'a sync group on one server': [
     servers(conf(check(0), front(110, tracks('web')), back(110)), conf(syncGroup(), front(100), back(100))),
-    `serious no-takeover yew/keepalived.conf:1: yew can take over BACK only together with FRONT, which ash keeps. When the interface eth1 fails on ash, nothing takes over.`,
+    `serious no-takeover yew/keepalived.conf:1: yew can take over FRONT only together with BACK, which ash keeps. ${stays}`,
   ],
   'a weighted check that may fail on the standby': [
     onlyOnMaster(-20),
@@ -191,7 +171,7 @@ const faulty: Record<string, [Files, ...string[]]> = {
   ],
   'no router id': [
     { 'keepalived.conf': conf(front(100)).replace('virtual_router_id 7', '') },
-    'serious rejected keepalived.conf:1: FRONT has no virtual_router_id, so keepalived refuses this file. It does not start.',
+    'serious rejected keepalived.conf:1: keepalived reports: (FRONT) the virtual router id must be set. It does not start.',
   ],
   "a weight without the peer's file": [
     { 'keepalived.conf': conf(check(2), front(101, tracks('web'))) },
@@ -208,6 +188,8 @@ const faulty: Record<string, [Files, ...string[]]> = {
 };
 
 describe('the audit of keepalived', function () {
+  const { clusterOf, verdictsOf, rowsOf } = keepalivedAudit(this, 'keepalived-election');
+
   for (const [name, files] of Object.entries(sound))
     it(`accepts ${name}`, async () => {
       expect(await verdictsOf(files)).to.deep.equal([]);

@@ -24,7 +24,7 @@ const stateless = (lines: string): Files => ({
 });
 const vrrp = (check: string, script = ''): Files => ({
   'etc/keepalived/keepalived.conf': 'include conf.d/*.conf\n',
-  'etc/keepalived/conf.d/a.conf': `vrrp_script up {\nscript /etc/keepalived/up.sh\n${check}\n}\nvrrp_instance a {\nnopreempt\ntrack_script {\nup\n}\nnotify_master /etc/keepalived/up.sh\nvirtual_ipaddress {\n192.0.2.9\n}\nvirtual_router_id 9\n}\n`,
+  'etc/keepalived/conf.d/a.conf': `vrrp_script up {\nscript /etc/keepalived/up.sh\n${check}\n}\nvrrp_instance a {\nnopreempt\ntrack_script {\nup\n}\nnotify_master /etc/keepalived/up.sh\nvirtual_ipaddress {\n192.0.2.9\n}\nvirtual_router_id 9\ninterface eth0\n}\n`,
   'etc/keepalived/up.sh': `#!/bin/sh\n${script}\n`,
 });
 const withDrbdQuorum = (quorum: string): Files => ({
@@ -136,6 +136,7 @@ const cases: Record<string, [Files, ...string[]]> = {
       '$& allow-two-primaries;',
     ),
     'no-fencing! start.sh:5',
+    'stale-takeover! web.res:1',
     'two-primaries web.res:5',
   ],
   'a policy that discards writes': [
@@ -176,11 +177,13 @@ const cases: Record<string, [Files, ...string[]]> = {
       'up.sh': '#!/bin/sh\n# Do not stop keepalived here.\nkillall -0 keepalived\n',
     },
     'no-fencing! start.sh:5',
+    'stale-takeover! web.res:1',
     'no-takeover! keepalived.conf:20',
   ],
   'notify_stop instead of a shutdown script': [
     edited(filesOf('keepalived'), 'keepalived.conf', /^\}[^]*/m, 'notify_stop /etc/keepalived/stop.sh\n}\n'),
     'no-fencing! start.sh:5',
+    'stale-takeover! web.res:1',
     'stop-keeps-disk keepalived.conf:19',
   ],
   'a shutdown script that does not demote': [
@@ -189,6 +192,7 @@ const cases: Record<string, [Files, ...string[]]> = {
       'log.sh': '#!/bin/sh\n# drbdadm secondary web\nlogger keepalived stops\n',
     },
     'no-fencing! start.sh:5',
+    'stale-takeover! web.res:1',
     'stop-keeps-disk start.sh:5',
   ],
   'protocol A': [

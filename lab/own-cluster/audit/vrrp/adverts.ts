@@ -1,5 +1,6 @@
 // Which adverts a router accepts, after vrrp_check_packet in keepalived's vrrp.c.
 import { optionOf, type Place } from '../../source.ts';
+import { isKnownFrom } from './release.ts';
 import { authenticationLine, type Router } from './routers.ts';
 
 /** The reason why one router does not get, or discards, the adverts of another. */
@@ -7,18 +8,21 @@ export interface Obstacle {
   message: string;
   remedy: string;
   at: Place;
+  /** A later release that accepts these adverts, if the receiver's release is unknown. */
+  acceptedSince?: string | undefined;
 }
 
 /** A setting that must be the same on both routers. */
 interface Agreement {
   option: string;
   valueOn: (router: Router) => string;
+  /** The release from which on keepalived only logs a difference. */
+  acceptedSince?: string;
 }
 
 const agreements: readonly Agreement[] = [
   { option: 'virtual_router_id', valueOn: ({ id }) => id },
   { option: 'version', valueOn: ({ version }) => version },
-  { option: 'virtual_ipaddress', valueOn: ({ advertised }) => advertised.join(' and ') || 'empty' },
   // With version 3, a backup adopts the interval of the master. Version 2 has only whole seconds.
   {
     option: 'advert_int',
@@ -27,6 +31,12 @@ const agreements: readonly Agreement[] = [
   { option: 'auth_type', valueOn: ({ authentication }) => authentication },
 ];
 
+const sameAddresses: Agreement = {
+  option: 'virtual_ipaddress',
+  valueOn: ({ advertised }) => advertised.join(' and ') || 'empty',
+  acceptedSince: '2.3.3',
+};
+
 const isUnicast = ({ peers }: Router): boolean => peers.length > 0;
 
 /**
@@ -34,10 +44,11 @@ const isUnicast = ({ peers }: Router): boolean => peers.length > 0;
  */
 export function obstacleBetween(sender: Router, receiver: Router): Obstacle | undefined {
   return (
-    disagreement(sender, receiver) ??
+    disagreement(sender, receiver, agreements) ??
     otherPassword(sender, receiver) ??
     otherTransport(sender, receiver) ??
-    unlistedPeer(sender, receiver)
+    unlistedPeer(sender, receiver) ??
+    disagreement(sender, receiver, [sameAddresses])
   );
 }
 
@@ -55,8 +66,12 @@ function placeOf({ instance }: Router, option: string): Place {
   return line?.at ?? at;
 }
 
-function disagreement(sender: Router, receiver: Router): Obstacle | undefined {
-  const broken = agreements.find(({ valueOn }) => valueOn(sender) !== valueOn(receiver));
+function disagreement(sender: Router, receiver: Router, among: readonly Agreement[]): Obstacle | undefined {
+  const broken = among
+    .filter(
+      ({ acceptedSince }) => acceptedSince === undefined || !isKnownFrom(receiver.release, acceptedSince),
+    )
+    .find(({ valueOn }) => valueOn(sender) !== valueOn(receiver));
   if (broken === undefined) return undefined;
   const { option, valueOn } = broken;
   const values = `${valueOn(receiver)} on ${receiver.server}, but ${valueOn(sender)} on ${sender.server}`;
@@ -64,6 +79,7 @@ function disagreement(sender: Router, receiver: Router): Obstacle | undefined {
     message: `The ${option} of ${receiver.instance.name} is ${values}.`,
     remedy: `Set the same ${option} on all servers.`,
     at: placeOf(receiver, option),
+    acceptedSince: receiver.release === undefined ? broken.acceptedSince : undefined,
   };
 }
 

@@ -1,11 +1,16 @@
 // Simulates keepalived's election for a user's cluster, and derives the findings from it.
+import { memoised } from '../../../util/memoised.ts';
 import { listed } from '../../../util/text/counted.ts';
 import type { OwnCluster } from '../../cluster.ts';
-import { optionOf, placeText, type Line, type Option } from '../../source.ts';
+import { firstLineOf, optionOf, placeText, type Line, type Option, type Place } from '../../source.ts';
 import { finding, type AuditFinding } from '../finding.ts';
+import { droppedTraffic } from './client-traffic.ts';
+import { complaintsAbout } from './complaints.ts';
+import { stepDownFindings } from './demotion.ts';
 import { UndecidedError } from './election.ts';
 import { missedTakeovers } from './no-takeover.ts';
 import { refusals } from './refusals.ts';
+import { scriptFindings } from './script-calls.ts';
 import { peersWithoutFile, serversOf, unknownLine, type Server } from './servers.ts';
 import { simulate, type Simulation } from './simulate.ts';
 import { twoMasters } from './two-masters.ts';
@@ -17,16 +22,36 @@ export interface ElectionAudit {
   whyNotSimulated?: string;
 }
 
-export function auditElection(cluster: OwnCluster): ElectionAudit {
-  const servers = serversOf(cluster);
+/** The twin, the findings and the report all ask for the same result. */
+export const auditElection = memoised((cluster: OwnCluster) => auditServers(serversOf(cluster), cluster));
+
+function auditServers(servers: readonly Server[], cluster: OwnCluster): ElectionAudit {
   const [first] = servers;
   if (first === undefined) return { findings: [] };
   const unknown = unknownLine(servers, cluster);
   if (unknown !== undefined)
     return { findings: [], whyNotSimulated: `lab cannot evaluate ${placeText(unknown.at)}` };
+  const complaints = servers.flatMap(complaintsAbout);
+  // After a mistake in the syntax, lab's own objections would only repeat it.
+  const mistake = complaints.find(isSerious);
+  if (mistake !== undefined) return { findings: complaints, whyNotSimulated: correctFirst(mistake) };
   const refused = refusals(servers);
-  if (refused[0] !== undefined)
-    return { findings: refused, whyNotSimulated: `correct ${placeText(refused[0])} first` };
+  const ofFiles = [
+    ...complaints,
+    ...refused,
+    ...droppedTraffic(servers),
+    ...servers.flatMap((each) => scriptFindings(each, servers)),
+  ];
+  const obstacle = refused.find(isSerious);
+  if (obstacle !== undefined) return { findings: ofFiles, whyNotSimulated: correctFirst(obstacle) };
+  const simulated = simulateServers(servers, firstLineOf(first.keepalived.source.file));
+  return { ...simulated, findings: [...ofFiles, ...simulated.findings] };
+}
+
+const correctFirst = (at: Place): string => `correct ${placeText(at)} first`;
+const isSerious = ({ severity }: AuditFinding): boolean => severity === 'serious';
+
+function simulateServers(servers: readonly Server[], at: Place): ElectionAudit {
   const reversed = servers.flatMap(optionsOf).find(isReversed);
   if (reversed !== undefined)
     return notSimulated({ text: "lab does not simulate 'reverse'", at: reversed.at });
@@ -36,14 +61,14 @@ export function auditElection(cluster: OwnCluster): ElectionAudit {
     const findings = [
       ...twoMasters(simulation),
       ...missedTakeovers(simulation, missingPeers.length > 0),
+      ...stepDownFindings(simulation, servers),
       ...missingServers(missingPeers),
       ...servers.flatMap(unsimulatedTracking),
     ];
     return { findings, simulation };
   } catch (error) {
     if (!(error instanceof UndecidedError)) throw error;
-    const at = { file: first.keepalived.source.file, line: 1 };
-    return notSimulated({ text: 'lab cannot tell whether the election comes to rest', at });
+    return notSimulated({ text: 'The election has too many states to simulate, or never comes to rest', at });
   }
 }
 

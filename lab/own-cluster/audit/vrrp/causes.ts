@@ -1,8 +1,9 @@
 // Says why no other server took over in a trial.
 import { optionOf, type Place } from '../../source.ts';
-import { holdsBack, priorityOf, type Masters } from './election.ts';
-import { shareAddress, syncedWith, type Router } from './routers.ts';
+import { failedWhile, holdsBack, priorityOf, type Masters } from './election.ts';
+import { sharingAddressWith, syncedWith, type Router } from './routers.ts';
 import { assumedPeer } from './servers.ts';
+import type { Lack } from './standby-checks.ts';
 import type { Trial } from './simulate.ts';
 import { ownerPriority, type IgnoredBecause, type Tracked } from './tracking.ts';
 
@@ -18,7 +19,7 @@ const removeWeightWithCare =
   'Make sure that the check succeeds on a standby. Then remove its weight on all servers.';
 
 export function rivalsOf(router: Router, routers: readonly Router[]): Router[] {
-  return routers.filter((each) => each.server !== router.server && shareAddress(each, router));
+  return sharingAddressWith(router, routers).filter((each) => each.server !== router.server);
 }
 
 export function trackedIn({ part }: Trial, router: Router): Tracked | undefined {
@@ -32,6 +33,8 @@ export function causeOf(trial: Trial, router: Router, masters: Masters): Cause {
   const tracked = trackedIn(trial, router);
   if (tracked?.ignoredBecause !== undefined && masters.includes(router))
     return whyIgnored(tracked.ignoredBecause, trial, router, tracked);
+  const ofStandby = whyStandbyFails(trial, router, rivals, masters);
+  if (ofStandby !== undefined) return ofStandby;
   const blocked = blockedMember(rivals, trial, masters);
   if (tracked !== undefined && blocked !== undefined && masters.includes(router))
     return whyPriorityFails(trial, router, tracked, blocked);
@@ -47,6 +50,45 @@ export function causeOf(trial: Trial, router: Router, masters: Masters): Cause {
     remedy: 'Put the same instances into the sync group on all servers.',
     at: member.instance.group?.at ?? at,
   };
+}
+
+const lackTexts: Record<Lack['kind'], (name: string) => string> = {
+  service: (name) => `${name}, which the notify script stops on a standby`,
+  mount: (name) => `${name}, which the notify script unmounts on a standby`,
+  drbd: () => 'that DRBD is primary, but the notify script demotes it on a standby',
+  address: (name) => `${name}, which only the master has`,
+};
+
+/** Returns the cause for a check or process that no standby passes. */
+export function standbyCause({ tracked, lack }: Router['failsAsStandby'][number], effect: string): Cause {
+  const { kind, name, at } = tracked;
+  return {
+    message: `The ${kind} ${name} tests ${lackTexts[lack.kind](lack.name)}. ${effect}`,
+    remedy:
+      lack.kind === 'service'
+        ? `Keep ${lack.name} running on all servers, or use a check that succeeds while the server is not master.`
+        : 'Use a check that succeeds while the server is not master.',
+    at,
+  };
+}
+
+function whyStandbyFails(
+  trial: Trial,
+  router: Router,
+  rivals: readonly Router[],
+  masters: Masters,
+): Cause | undefined {
+  const rival = rivals.find(({ failsAsStandby }) => failsAsStandby.length > 0);
+  const [failure] = rival?.failsAsStandby ?? [];
+  if (rival === undefined || failure === undefined || !rival.preempts) return undefined;
+  const failed = failedWhile(masters, { routers: trial.routers, failed: [trial.failed] });
+  const own = priorityOf(router, failed);
+  // If even a healthy standby would lose, the weight is the cause.
+  if (priorityOf(rival, [trial.failed]) <= own) return undefined;
+  return standbyCause(
+    failure,
+    `So ${rival.server} has the priority ${priorityOf(rival, failed)}, and would need more than ${own}.`,
+  );
 }
 
 /** A router that would have to take over, and the master that keeps it from doing so. */
@@ -108,6 +150,12 @@ function whyIgnored(reason: IgnoredBecause, trial: Trial, { instance }: Router, 
         message: `Another server tracks the ${kind} ${name} for ${instance.name}, but this one tracks nothing like it.`,
         remedy: 'Track it on all servers.',
         at,
+      };
+    case 'no-program':
+      return {
+        message: `${ignores}. ${trial.script?.defect?.reason ?? ''}`,
+        remedy: trial.script?.defect?.remedy ?? '',
+        at: trial.script?.defect?.at ?? at,
       };
     case 'untracked':
       return {

@@ -2,7 +2,7 @@
 // has no clock: any timer may expire first, so the result is every state in which the election can end.
 import { isIPv4 } from 'node:net';
 import { isDiscarded, obstacleBetween } from './adverts.ts';
-import { syncedWith, type Router } from './routers.ts';
+import { syncedWith, withAddress, withSameId, type Router } from './routers.ts';
 import { ownerPriority, type Tracked } from './tracking.ts';
 
 /** Something that can fail. The `name` of a server is that of the server. */
@@ -18,9 +18,10 @@ export type Masters = readonly Router[];
 export interface Election {
   routers: readonly Router[];
   failed: readonly Part[];
+  /** The work that all searches of one audit may still do, so that a huge sync group cannot make it hang. */
+  budget?: { left: number };
 }
 
-/** The search ends here, so that a huge sync group cannot make the audit hang. */
 const maxStates = 5000;
 
 /** The election may go on for ever, or has too many states to search. */
@@ -32,10 +33,10 @@ export function isPart(part: Part, server: string, { kind, name }: Pick<Part, 'k
 
 function hasFailed(
   { server }: Router,
-  tracked: Pick<Part, 'kind' | 'name'>,
+  tracked: Pick<Part, 'kind' | 'name'> & Pick<Tracked, 'alwaysFails'>,
   failed: readonly Part[],
 ): boolean {
-  return failed.some((part) => isPart(part, server, tracked));
+  return tracked.alwaysFails === true || failed.some((part) => isPart(part, server, tracked));
 }
 
 const inEffect = ({ tracked }: Router): Tracked[] =>
@@ -63,6 +64,16 @@ export function isOut(router: Router, { routers, failed }: Election): boolean {
   return members.some((member) =>
     inEffect(member).some((tracked) => tracked.weight === 0 && hasFailed(member, tracked, failed)),
   );
+}
+
+/** Returns what has failed while these routers are master. That includes the checks which no standby passes. */
+export function failedWhile(masters: Masters, { routers, failed }: Election): Part[] {
+  const ofStandbys = routers
+    .filter((router) => router.failsAsStandby.length > 0 && !masters.includes(router))
+    .flatMap(({ server, failsAsStandby }) =>
+      failsAsStandby.map(({ tracked: { kind, name } }) => ({ server, kind, name })),
+    );
+  return [...failed, ...ofStandbys];
 }
 
 export function hasLink(router: Router, failed: readonly Part[]): boolean {
@@ -107,7 +118,9 @@ function numberOf(address = ''): number | undefined {
 export function disturbedAmong(masters: Masters, failed: readonly Part[]): Masters {
   const connected = masters.filter((each) => hasLink(each, failed));
   return connected.filter((master) =>
-    connected.some((other) => other.server !== master.server && isDiscarded(other, master)),
+    withSameId(master, connected).some(
+      (other) => other.server !== master.server && isDiscarded(other, master),
+    ),
   );
 }
 
@@ -117,18 +130,42 @@ export function disturbedAmong(masters: Masters, failed: readonly Part[]): Maste
  * @param silent the masters that hold back no backup
  */
 function successorsOf(masters: Masters, election: Election, silent: Masters = []): Masters[] {
-  const audible = masters.filter((each) => !silent.includes(each));
-  const { routers, failed } = election;
+  const { routers } = election;
+  const failed = failedWhile(masters, election);
+  const isMaster = new Set(masters);
+  const rivalsOf = (member: Router): Router[] =>
+    withSameId(member, routers).filter((each) => isMaster.has(each));
   return routers.flatMap((router): Masters[] => {
     const members = syncedWith(router, routers);
-    if (members[0] !== router || isOut(router, election)) return [];
-    if (masters.includes(router)) {
-      const stepsDown = members.some((member) => masters.some((rival) => canDisplace(rival, member, failed)));
-      return stepsDown ? [masters.filter((each) => !members.includes(each))] : [];
+    if (members[0] !== router || isOut(router, { routers, failed })) return [];
+    if (isMaster.has(router)) {
+      const stepsDown = members.some((member) =>
+        rivalsOf(member).some((rival) => canDisplace(rival, member, failed)),
+      );
+      return stepsDown ? [masters.filter((each) => syncedWith(each, routers) !== members)] : [];
     }
-    const waits = members.some((member) => audible.some((master) => holdsBack(master, member, failed)));
+    const waits = members.some((member) =>
+      rivalsOf(member).some((master) => !silent.includes(master) && holdsBack(master, member, failed)),
+    );
     return waits ? [] : [[...masters, ...members]];
   });
+}
+
+/** Returns the masters that a failure leaves. The members of a sync group are in or out together. */
+function survivorsAmong(masters: Masters, election: Election): Masters {
+  const { routers } = election;
+  const leaders = masters.filter((each) => syncedWith(each, routers)[0] === each);
+  const out = new Set(
+    leaders.filter((each) => isOut(each, election)).flatMap((each) => syncedWith(each, routers)),
+  );
+  return masters.filter((each) => !out.has(each));
+}
+
+/** @throws UndecidedError */
+function spend({ budget }: Election, work: number): void {
+  if (budget === undefined) return;
+  budget.left -= work;
+  if (budget.left < 0) throw new UndecidedError();
 }
 
 /**
@@ -137,9 +174,15 @@ function successorsOf(masters: Masters, election: Election, silent: Masters = []
  * @throws UndecidedError
  */
 export function settle(election: Election, from: readonly Masters[]): Masters[] {
-  const keyOf = (masters: Masters): string =>
-    election.routers.map((each) => Number(masters.includes(each))).join('');
-  const starts = from.map((masters) => masters.filter((each) => !isOut(each, election)));
+  const keyOf = (masters: Masters): string => {
+    const isMaster = new Set(masters);
+    return election.routers.map((each) => Number(isMaster.has(each))).join('');
+  };
+  const workPerMove = election.routers.reduce(
+    (sum, { tracked, addresses }) => sum + tracked.length + addresses.length,
+    0,
+  );
+  const starts = from.map((masters) => survivorsAmong(masters, election));
   const states = new Map<string, Masters>(starts.map((masters) => [keyOf(masters), masters]));
   const successors = new Map<string, string[]>();
   // The loop also visits the states that it adds.
@@ -149,11 +192,29 @@ export function settle(election: Election, from: readonly Masters[]): Masters[] 
     // allows, but a state is at rest as soon as no move is forced.
     const forcedMoves = successorsOf(masters, election);
     const possibleMoves = successorsOf(masters, election, disturbedAmong(masters, election.failed));
+    spend(election, workPerMove * (1 + possibleMoves.length));
     successors.set(key, forcedMoves.map(keyOf));
     for (const each of possibleMoves) states.set(keyOf(each), each);
   }
   if (!canAlwaysRest(successors)) throw new UndecidedError();
   return [...states].filter(([key]) => successors.get(key)?.length === 0).map(([, masters]) => masters);
+}
+
+/**
+ * Returns the states in which the election can end after all servers have started. A service that starts at boot
+ * may pass its check until a notify script has stopped it.
+ */
+export function settleAfterStart(election: Election): Masters[] {
+  const { routers } = election;
+  const atBoot = routers.map((router) => ({
+    ...router,
+    failsAsStandby: router.failsAsStandby.filter(({ lack }) => lack.kind !== 'service'),
+  }));
+  if (routers.every(({ failsAsStandby }) => failsAsStandby.length === 0)) return settle(election, [[]]);
+  const early = settle({ ...election, routers: atBoot }, [[]]).map((masters) =>
+    routers.filter((_, n) => masters.some((each) => each === atBoot[n])),
+  );
+  return settle(election, [[], ...early]);
 }
 
 /** Returns true if some sequence of moves leads from every state to one that has no move. */
@@ -178,6 +239,7 @@ export function settleAfterRecovery(election: Election, from: readonly Masters[]
   // master.
   const isHasty = (router: Router): boolean =>
     router.server === part.server &&
+    syncedWith(router, routers)[0] === router &&
     syncedWith(router, routers).every(
       (member) => member.priority === ownerPriority || risesAtStart(member, part),
     );
@@ -196,6 +258,6 @@ function risesAtStart({ startsAsMaster, instance }: Router, { kind }: Part): boo
 
 /** Returns the servers that hold an address. */
 export function holdersOf(address: string, masters: Masters): string[] {
-  const holders = masters.filter(({ addresses }) => addresses.includes(address)).map(({ server }) => server);
+  const holders = withAddress(address, masters).map(({ server }) => server);
   return [...new Set(holders)].sort();
 }

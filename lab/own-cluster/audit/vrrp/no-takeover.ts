@@ -3,9 +3,11 @@ import { listed } from '../../../util/text/counted.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import { placeText } from '../../source.ts';
 import { finding, type AuditFinding } from '../finding.ts';
-import { causeOf, hasTrackFile, rivalsOf, trackedIn } from './causes.ts';
+import { causeOf, hasTrackFile, rivalsOf, standbyCause, trackedIn } from './causes.ts';
 import type { Masters } from './election.ts';
 import type { Router } from './routers.ts';
+import { isAlwaysInFault } from './script-calls.ts';
+import { assumedPeer } from './servers.ts';
 import {
   affectedBy,
   dependsOnAssumedPeer,
@@ -16,17 +18,22 @@ import {
 } from './simulate.ts';
 
 interface Context {
-  trials: readonly Trial[];
+  /** The trials that begin in the same state. */
+  trialsByState: ReadonlyMap<Masters, Trial[]>;
   /** True if a server is named whose file is missing. */
   lacksServer: boolean;
 }
 
 export function missedTakeovers({ starts, trials }: Simulation, lacksServer: boolean): AuditFinding[] {
-  const context = { trials, lacksServer };
+  const trialsByState = new Map<Masters, Trial[]>();
+  for (const trial of trials)
+    trialsByState.set(trial.before, [...(trialsByState.get(trial.before) ?? []), trial]);
+  const context = { trialsByState, lacksServer };
   const found = [
     ...starts.flatMap(({ routers }) =>
       routers.flatMap((router) => onOneServer(router, routers, lacksServer)),
     ),
+    ...starts.flatMap(({ routers }) => routers.flatMap(neverRises)),
     ...trials.flatMap((trial) => affectedBy(trial).flatMap((router) => judge(trial, router, context))),
   ];
   // One line can be the cause in several trials.
@@ -50,6 +57,20 @@ function onOneServer(router: Router, routers: readonly Router[], lacksServer: bo
   });
 }
 
+const faultAsStandby = ({ failsAsStandby }: Router) =>
+  failsAsStandby.find(({ tracked }) => tracked.weight === 0);
+
+function neverRises(router: Router): AuditFinding | [] {
+  const failure = faultAsStandby(router);
+  if (failure === undefined || router.server === assumedPeer) return [];
+  const { message, remedy, at } = standbyCause(failure, 'So a standby stays in the state FAULT.');
+  return finding('no-takeover', 'serious', at, {
+    message,
+    consequence: 'When the master fails, nothing takes over.',
+    remedy,
+  });
+}
+
 /**
  * Returns true if, in one of these states, an address of the router that another server could hold has not
  * moved.
@@ -60,6 +81,10 @@ function mayStay(router: Router, { routers }: Trial, states: readonly Masters[])
 }
 
 function judge(trial: Trial, router: Router, context: Context): AuditFinding | [] {
+  // These have findings of their own.
+  const rivals = rivalsOf(router, trial.routers);
+  const hasNoRival = rivals.every((each) => isAlwaysInFault(each) || faultAsStandby(each) !== undefined);
+  if (hasNoRival || trackedIn(trial, router)?.alwaysFails === true) return [];
   if (dependsOnAssumedPeer(trial, router)) return unknownPeer(trial, router);
   const stuck = trial.after.find((masters) => mayStay(router, trial, [masters]));
   if (stuck === undefined)
@@ -76,7 +101,11 @@ function judge(trial: Trial, router: Router, context: Context): AuditFinding | [
 }
 
 /** Returns the consequence if something that the files do not show may still cause a takeover. */
-function reservationOf(trial: Trial, router: Router, { trials, lacksServer }: Context): string | undefined {
+function reservationOf(
+  trial: Trial,
+  router: Router,
+  { trialsByState, lacksServer }: Context,
+): string | undefined {
   const { part, script, before } = trial;
   if (lacksServer) return unlessMissingServer;
   if (part.kind === 'server') return undefined;
@@ -87,13 +116,14 @@ function reservationOf(trial: Trial, router: Router, { trials, lacksServer }: Co
     return 'When the check fails, nothing takes over, unless its script stops keepalived.';
   if (hasTrackFile(router)) return 'Nothing takes over, unless a tracked file or BFD session changes too.';
   if (part.kind === 'interface') return undefined;
-  const effective = trials.find(
-    (other) =>
-      other.before === before &&
-      ['check', 'process'].includes(other.part.kind) &&
-      affectedBy(other).includes(router) &&
-      !mayStay(router, other, other.after),
-  );
+  const effective = trialsByState
+    .get(before)
+    ?.find(
+      (other) =>
+        ['check', 'process'].includes(other.part.kind) &&
+        affectedBy(other).includes(router) &&
+        !mayStay(router, other, other.after),
+    );
   return (
     effective && `Nothing takes over, unless the ${effective.part.kind} ${effective.part.name} fails too.`
   );

@@ -2,9 +2,14 @@
 import { listed } from '../../../util/text/counted.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import type { OwnCluster } from '../../cluster.ts';
+import type { AuditFinding } from '../finding.ts';
+import { obstacleBetween } from './adverts.ts';
 import { auditElection } from './audit-election.ts';
+import { rivalsOf } from './causes.ts';
 import { holdersOf, type Masters } from './election.ts';
-import { assumedPeer } from './servers.ts';
+import { withAddress } from './routers.ts';
+import { scriptOfDefaultUser } from './script-calls.ts';
+import { assumedPeer, serversOf, type Server } from './servers.ts';
 import {
   addressesOf,
   affectedBy,
@@ -28,20 +33,48 @@ const maxAddresses = 6;
 
 /** Returns what keepalived does after each failure; nothing for a cluster without keepalived. */
 export function electionOutcomes(cluster: OwnCluster): Row[] {
-  const { simulation, whyNotSimulated } = auditElection(cluster);
+  const { simulation, findings, whyNotSimulated } = auditElection(cluster);
   if (whyNotSimulated !== undefined) return [['unknown', whyNotSimulated]];
   if (simulation === undefined) return [];
+  const hasMaster = simulation.trials.some(({ before }) => before.length > 0);
   const failures = [...groupBy(simulation.trials, ({ part }) => titleOf(part))].flatMap(
     ([title, trials]): Row[] => {
-      const fates = addressesOf(trials.flatMap(({ routers }) => routers)).flatMap((each) =>
-        fateOf(each, trials),
-      );
+      const fates = [...new Set(trials.map(({ routers }) => routers))].flatMap((routers) => {
+        const own = trials.filter((trial) => trial.routers === routers);
+        return addressesOf(routers).flatMap((each) => fateOf(each, own));
+      });
       if (fates.length > 0) return [[title, textOf(fates)]];
-      return trials[0].part.kind === 'server' ? [[title, 'nothing has to move']] : [];
+      return trials[0].part.kind === 'server' && hasMaster ? [[title, 'nothing has to move']] : [];
     },
   );
-  return [...startRows(simulation), ...failures, ...assumptions(simulation)];
+  const servers = serversOf(cluster);
+  return [
+    ...startRows(simulation),
+    ...failures,
+    ...caveats(servers, findings),
+    ...assumptions(simulation, servers),
+  ];
 }
+
+/** Returns why clients may not be served, although a server holds the address. */
+function caveats(servers: readonly Server[], findings: readonly AuditFinding[]): Row[] {
+  const texts = [...groupBy(servers, (server) => listed(droppedBy(server), maxAddresses))]
+    .filter(([addresses]) => addresses !== '')
+    .map(
+      ([addresses, same]) =>
+        `the firewall of ${same.map(({ name }) => name).join(' and ')} drops all packets to ${addresses}`,
+    );
+  const ids = new Set(
+    findings.flatMap(({ id, severity }) =>
+      severity === 'serious' && /^(?:never-demoted|script-not-run)$/.test(id) ? id : [],
+    ),
+  );
+  if (ids.size > 0) texts.push(`the service does not always follow the address; see ${[...ids].join(', ')}`);
+  return texts.length === 0 ? [] : [['but', texts.join('; ')]];
+}
+
+const droppedBy = ({ routers }: Server): string[] =>
+  addressesOf(routers.filter(({ dropsTraffic }) => dropsTraffic));
 
 const hasAssumedPeer = ({ starts }: Simulation): boolean =>
   starts.some(({ routers }) => routers.some(({ server }) => server === assumedPeer));
@@ -58,13 +91,21 @@ function startRows(simulation: Simulation): Row[] {
   return [['nothing', textOf(fates)]];
 }
 
-function assumptions(simulation: Simulation): Row[] {
+function assumptions(simulation: Simulation, servers: readonly Server[]): Row[] {
   const checks = [
     ...new Set(simulation.trials.flatMap(({ standbyChecks }) => standbyChecks.map(({ name }) => name))),
   ];
+  const needsDefaultUser = servers.some(({ keepalived }) => scriptOfDefaultUser(keepalived) !== undefined);
+  const [release] = simulation.starts.flatMap(({ routers }) =>
+    routers.flatMap((router) =>
+      rivalsOf(router, routers).flatMap((rival) => obstacleBetween(rival, router)?.acceptedSince ?? []),
+    ),
+  );
   const assumed = [
     ...(hasAssumedPeer(simulation) ? ['the peer, whose file is missing, has matching settings'] : []),
     ...(checks.length > 0 ? [`a standby passes ${listed(checks)}`] : []),
+    ...(needsDefaultUser ? ['the user keepalived_script exists; without it, no script runs'] : []),
+    ...(release === undefined ? [] : [`keepalived is older than ${release}`]),
   ];
   return assumed.length === 0 ? [] : [['assuming', assumed.join('; ')]];
 }
@@ -98,7 +139,7 @@ function holdersText(sets: readonly string[][], verb: string): string {
 
 /** Returns nothing if the failure has nothing to do with the address. */
 function fateOf(address: string, all: readonly Trial[]): Fate | [] {
-  const affected = (trial: Trial) => affectedBy(trial).find(({ addresses }) => addresses.includes(address));
+  const affected = (trial: Trial) => affectedBy(trial, withAddress(address, trial.before))[0];
   const changes = ({ before, after }: Trial): boolean => holderSets(address, [before, ...after]).length > 1;
   const trials = all.filter((trial) => affected(trial) !== undefined || changes(trial));
   const [first] = trials;

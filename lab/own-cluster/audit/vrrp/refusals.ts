@@ -1,21 +1,28 @@
 // Finds files with which the election cannot even begin as intended.
 import { subjectOf } from '../../formats/keepalived-blocks.ts';
 import { optionOf, type Place } from '../../source.ts';
-import { finding, type AuditFinding } from '../finding.ts';
-import { shareAddress, type Router } from './routers.ts';
+import { finding, seriousIf, type AuditFinding } from '../finding.ts';
+import { isKnownBefore, isKnownFrom } from './release.ts';
+import { sharingAddressWith, withSameId, type Router } from './routers.ts';
 import type { Server } from './servers.ts';
 
 export function refusals(servers: readonly Server[]): AuditFinding[] {
   const all = servers.flatMap(({ routers }) => routers);
   return [
     ...servers.flatMap(({ routers }) => [
-      ...routers.flatMap((router, n) => unusableId(router, routers.slice(0, n))),
+      ...routers.flatMap((router) => unusableId(router, before(router, withSameId(router, routers)))),
+      ...routers.flatMap(strictUnicast).slice(0, 1),
+      ...routers.flatMap(unicastWithoutInterface).slice(0, 1),
       ...routers.flatMap(neverStarts),
       ...routers.flatMap((router) => sendsAsPeer(router, routers)).slice(0, 1),
     ]),
-    ...all.flatMap((router, n) => copiedFromOtherServer(router, all.slice(0, n))).slice(0, 1),
+    ...all
+      .flatMap((router) => copiedFromOtherServer(router, before(router, sharingAddressWith(router, all))))
+      .slice(0, 1),
   ];
 }
+
+const before = (router: Router, among: readonly Router[]): Router[] => among.slice(0, among.indexOf(router));
 
 const placeOf = ({ instance }: Router, ...options: string[]): Place =>
   optionOf(instance.options, ...options)?.at ?? instance.at;
@@ -29,14 +36,12 @@ function rejected(at: Place, message: string): AuditFinding {
   });
 }
 
-/** With unicast, keepalived tells two instances with one id apart by their addresses. */
+/**
+ * keepalived checks this only if the interface exists. With unicast, it tells two instances with one id apart by
+ * their addresses.
+ */
 function unusableId(router: Router, earlier: readonly Router[]): AuditFinding | [] {
   const { id, instance } = router;
-  if (id === '')
-    return rejected(
-      instance.at,
-      `${instance.name} has no virtual_router_id, so keepalived refuses this file.`,
-    );
   const channelOf = (each: Router): string =>
     [each.id, each.interface, each.multicastGroup, each.isIPv6].join();
   const other = earlier.find((each) => each.peers.length === 0 && channelOf(each) === channelOf(router));
@@ -45,6 +50,39 @@ function unusableId(router: Router, earlier: readonly Router[]): AuditFinding | 
     placeOf(router, 'virtual_router_id'),
     `${other.instance.name} and ${instance.name} have the virtual_router_id ${id} on one interface, so keepalived refuses this file.`,
   );
+}
+
+/** keepalived checks this only if the interface exists, which it does not in the sandbox. */
+function strictUnicast({
+  strictMode,
+  peers,
+  instance,
+  release,
+  interface: device,
+}: Router): AuditFinding | [] {
+  if (strictMode === undefined || peers.length === 0 || device === undefined) return [];
+  // On a tunnel without multicast, strict mode allows unicast.
+  if (/^(?:wg|tun|gre|ipip|sit)/.test(device)) return [];
+  if (isKnownFrom(release, '2.2.5') && isKnownBefore(release, '2.4')) return [];
+  return finding('rejected', seriousIf(release !== undefined), strictMode.at, {
+    message: `${instance.name} has unicast_peer, which ${strictMode.name} forbids. Only keepalived 2.2.5 to 2.3.4 overlook that.`,
+    consequence:
+      release === undefined ? 'It does not start unless you have one of these.' : 'It does not start.',
+    preventsStart: true,
+    remedy: `Remove ${strictMode.name}.`,
+  });
+}
+
+function unicastWithoutInterface({ peers, instance, release, interface: device }: Router): AuditFinding | [] {
+  const isBuggy = isKnownFrom(release, '2.2.5') && isKnownBefore(release, '2.2.8');
+  const isRefused = isBuggy || isKnownBefore(release, '2.1');
+  if (device !== undefined || peers.length === 0 || (release !== undefined && !isRefused)) return [];
+  return finding('rejected', isRefused ? 'serious' : 'note', instance.at, {
+    message: `${instance.name} has no interface. keepalived 2.2.5 to 2.2.7, and releases before 2.1, need one even with unicast.`,
+    consequence: isRefused ? 'It does not start.' : 'It does not start unless you have another release.',
+    preventsStart: true,
+    remedy: "Name the instance's network card, e.g. 'interface eth0'.",
+  });
 }
 
 function neverStarts({ instance, trackedTwice }: Router): AuditFinding | [] {
@@ -91,7 +129,7 @@ function sendsAsPeer(router: Router, sameFile: readonly Router[]): AuditFinding[
 /** Finds two servers that send from the same address, or only to the same one. */
 function copiedFromOtherServer(router: Router, earlier: readonly Router[]): AuditFinding[] {
   const { server, source, peers, instance } = router;
-  const others = earlier.filter((each) => each.server !== server && shareAddress(each, router));
+  const others = earlier.filter((each) => each.server !== server);
   const remedy = 'Give each server its own unicast_src_ip, and list the others in its unicast_peer.';
   const sameSource = others.find((each) => source !== undefined && each.source === source);
   if (sameSource !== undefined) {

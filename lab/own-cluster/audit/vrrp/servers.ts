@@ -1,15 +1,18 @@
 // The servers that take part in the election, as far as the user's files describe them.
+import { memoised } from '../../../util/memoised.ts';
 import { basename } from 'node:path/posix';
 import { groupBy } from '../../../util/group-by.ts';
 import type { Configuration, OwnCluster } from '../../cluster.ts';
 import { entriesOf, subjectOf } from '../../formats/keepalived-blocks.ts';
-import { include } from '../../formats/keepalived-includes.ts';
+import { include, unevaluatedLine } from '../../formats/keepalived-includes.ts';
 import { type Keepalived } from '../../formats/keepalived.ts';
 import { placeText, type Line, type Option } from '../../source.ts';
-import { authenticationLine, routersOf, shareAddress, type Router } from './routers.ts';
+import { versionOf } from '../../versions.ts';
+import type { Installed } from './release.ts';
+import { authenticationLine, routersOf, sharingAddressWith, type Router } from './routers.ts';
 import type { Tracked } from './tracking.ts';
 
-export interface Server {
+export interface Server extends Installed {
   name: string;
   keepalived: Keepalived;
   routers: Router[];
@@ -19,22 +22,31 @@ export interface Server {
 export const assumedPeer = 'its peer';
 
 /** Returns the servers that have a keepalived.conf of their own. */
-export function serversOf(cluster: OwnCluster): Server[] {
+export const serversOf = memoised(findServers);
+
+function findServers(cluster: OwnCluster): Server[] {
   const all = cluster.configurations.flatMap((configuration) => {
     const { keepalived } = configuration;
     if (keepalived === undefined || keepalived.instances.length === 0) return [];
-    return { name: nameOf(configuration, keepalived), keepalived };
+    return {
+      name: nameOf(configuration, keepalived),
+      keepalived,
+      installed: {
+        release: versionOf(configuration, 'keepalived'),
+        system: versionOf(configuration, 'system'),
+      },
+    };
   });
   // A folder without keepalived.conf has borrowed that of another.
   const distinct = [...groupBy(all, ({ keepalived }) => keepalived.source.file).values()].map(
     ([first]) => first,
   );
   const hasUniqueNames = new Set(distinct.map(({ name }) => name)).size === distinct.length;
-  return distinct.map(({ name: shortName, keepalived }) => {
+  return distinct.map(({ name: shortName, keepalived, installed }) => {
     const uniqueName = hasUniqueNames ? shortName : keepalived.source.file;
     const name = distinct.length === 1 ? 'this server' : uniqueName;
-    const routers = routersOf(name, keepalived).map((router) => withPasswordId(router, cluster));
-    return { name, keepalived, routers };
+    const routers = routersOf(name, keepalived, installed).map((router) => withPasswordId(router, cluster));
+    return { name, keepalived, routers, ...installed };
   });
 }
 
@@ -64,7 +76,12 @@ function withPasswordId(router: Router, { secrets = [] }: OwnCluster): Router {
  */
 export function routersInElection(servers: readonly Server[]): Router[] {
   const known = servers.flatMap(({ routers }) => routers);
-  if (servers.length > 1) return known.map((router) => withChecksOfPeers(router, known));
+  if (servers.length > 1)
+    return servers.flatMap(({ routers }) =>
+      routers.some((each) => checksOf(each).length > 0)
+        ? routers
+        : routers.map((each) => withChecksOfPeers(each, known)),
+    );
   const copies = known.map((router) => ({
     ...router,
     server: assumedPeer,
@@ -74,12 +91,11 @@ export function routersInElection(servers: readonly Server[]): Router[] {
   return [...known, ...copies];
 }
 
+const checksOf = ({ tracked }: Router): Tracked[] => tracked.filter(({ kind }) => kind !== 'interface');
+
 /** If a server has no check at all, the checks of its peers show what can fail on it unnoticed. */
 function withChecksOfPeers(router: Router, all: readonly Router[]): Router {
-  const checksOf = ({ tracked }: Router): Tracked[] => tracked.filter(({ kind }) => kind !== 'interface');
-  if (all.some((each) => each.server === router.server && checksOf(each).length > 0)) return router;
-  const missing = all
-    .filter((each) => shareAddress(each, router))
+  const missing = sharingAddressWith(router, all)
     .flatMap(checksOf)
     .filter(({ ignoredBecause }) => ignoredBecause === undefined)
     .map((each): Tracked => ({ ...each, at: router.instance.at, ignoredBecause: 'only-on-peer' }));
@@ -113,7 +129,7 @@ export function unknownLine(servers: readonly Server[], cluster: OwnCluster): Li
     sources.some(({ kind }) => kind === 'hostname'),
   );
   const isUnknown = ({ text, at }: Line): boolean => {
-    if (/^\s*[$@~]/.test(text)) return true;
+    if (unevaluatedLine.test(text)) return true;
     if (include.test(text)) return !(isCollected && /^[^{]*\*[^{]*$/.test(text));
     return placeholders.has(placeText(at)) && !irrelevantLine.test(text);
   };

@@ -1,8 +1,17 @@
 // Starts all servers, and lets each server, check and interface fail and recover in turn.
 import { groupBy } from '../../../util/group-by.ts';
 import { checkScriptOf, type CheckScript } from './check-scripts.ts';
-import { holdersOf, settle, settleAfterRecovery, type Masters, type Part } from './election.ts';
-import { shareAddress, syncedWith, type Router } from './routers.ts';
+import {
+  failedWhile,
+  holdersOf,
+  settle,
+  settleAfterRecovery,
+  settleAfterStart,
+  type Election,
+  type Masters,
+  type Part,
+} from './election.ts';
+import { sharingAddressWith, syncedWith, type Router } from './routers.ts';
 import { assumedPeer, routersInElection, type Server } from './servers.ts';
 
 /** One failure, from one of the states in which the healthy cluster can be. */
@@ -29,16 +38,29 @@ export interface Simulation {
   trials: Trial[];
 }
 
+/** About a second of work. The usual cluster needs a thousandth of it. */
+const maxWork = 3_000_000;
+
+/** What all trials have in common. */
+interface Setting {
+  servers: readonly Server[];
+  budget: Election['budget'] & object;
+  /** The titles of the checks that keepalived runs. */
+  running: ReadonlySet<string>;
+}
+
 /** @throws UndecidedError */
 export function simulate(servers: readonly Server[]): Simulation {
+  const budget = { left: maxWork };
+  const running = new Set(runningChecks(servers.flatMap(({ routers }) => routers)).map(titleOf));
   const starts = independentSets(routersInElection(servers)).map((routers) => ({
     routers,
-    states: settle({ routers, failed: [] }, [[]]),
+    states: settleAfterStart({ routers, failed: [], budget }),
   }));
   const trials = servers.flatMap((server) =>
     starts.flatMap(({ routers, states }) =>
       partsOf(server, routers).flatMap((part) =>
-        states.map((before) => trialOf(part, before, routers, servers)),
+        states.map((before) => trialOf(part, before, routers, { servers, budget, running })),
       ),
     ),
   );
@@ -46,15 +68,18 @@ export function simulate(servers: readonly Server[]): Simulation {
 }
 
 function independentSets(routers: readonly Router[]): Router[][] {
-  let sets: Router[][] = [];
-  for (const router of routers) {
-    const synced = syncedWith(router, routers);
-    const joined = sets.filter((set) =>
-      set.some((each) => shareAddress(each, router) || synced.includes(each)),
-    );
-    sets = [...sets.filter((set) => !joined.includes(set)), [...joined.flat(), router]];
-  }
-  return sets;
+  const placed = new Set<Router>();
+  return routers.flatMap((first) => {
+    if (placed.has(first)) return [];
+    const set = new Set([first]);
+    // The loop also visits the routers that it adds.
+    for (const router of set) {
+      placed.add(router);
+      for (const each of [...syncedWith(router, routers), ...sharingAddressWith(router, routers)])
+        set.add(each);
+    }
+    return [routers.filter((each) => set.has(each))];
+  });
 }
 
 export const titleOf = ({ server, kind, name }: Part): string =>
@@ -80,9 +105,7 @@ function partsOf({ name: server }: Server, routers: readonly Router[]): Part[] {
 /** The assumed peer has the scripts of the only server. */
 export function scriptOf(part: Part, servers: readonly Server[]): CheckScript | undefined {
   const server = part.server === assumedPeer ? servers[0] : servers.find(({ name }) => name === part.server);
-  return server !== undefined && part.kind === 'check'
-    ? checkScriptOf(server.keepalived, part.name)
-    : undefined;
+  return server !== undefined && part.kind === 'check' ? checkScriptOf(server, part.name) : undefined;
 }
 
 /** keepalived runs a check only if some instance makes use of it. */
@@ -94,18 +117,23 @@ function runningChecks(routers: readonly Router[]): Part[] {
   );
 }
 
-function trialOf(part: Part, before: Masters, routers: readonly Router[], servers: readonly Server[]): Trial {
+function trialOf(part: Part, before: Masters, routers: readonly Router[], setting: Setting): Trial {
+  const { servers, budget, running } = setting;
   const script = scriptOf(part, servers);
-  const isRunning = runningChecks(servers.flatMap((each) => each.routers))
-    .map(titleOf)
-    .includes(titleOf(part));
-  const stopsServer = script?.stopsKeepalived === true && isRunning;
+  const stopsServer = script?.stopsKeepalived === true && running.has(titleOf(part));
   const failed: Part = stopsServer ? { server: part.server, kind: 'server', name: part.server } : part;
-  const after = settle({ routers, failed: [failed] }, [before]);
-  const recovered = settleAfterRecovery({ routers, failed: [] }, after, failed);
-  const standbys = routers.filter((each) => each.server !== part.server && !before.includes(each));
-  const standbyChecks = runningChecks(standbys).filter((each) => scriptOf(each, servers)?.mayFailOnStandby);
-  const afterWithStandbyChecks = settle({ routers, failed: [failed, ...standbyChecks] }, [before]);
+  const after = settle({ routers, budget, failed: [failed] }, [before]);
+  const recovered = settleAfterRecovery({ routers, budget, failed: [] }, after, failed);
+  const isMaster = new Set(before);
+  const standbys = routers.filter((each) => each.server !== part.server && !isMaster.has(each));
+  const certain = new Set(failedWhile(before, { routers, failed: [] }).map(titleOf));
+  const standbyChecks = runningChecks(standbys).filter(
+    (each) => !certain.has(titleOf(each)) && scriptOf(each, servers)?.mayFailOnStandby,
+  );
+  const afterWithStandbyChecks =
+    standbyChecks.length === 0
+      ? after
+      : settle({ routers, budget, failed: [failed, ...standbyChecks] }, [before]);
   return { routers, part, script, failed, before, after, recovered, standbyChecks, afterWithStandbyChecks };
 }
 
@@ -122,12 +150,12 @@ export function mayNotMove(address: string, server: string, states: readonly Mas
  * Returns the routers of the failing server that were master, and whose addresses should move because of the
  * failure.
  */
-export function affectedBy({ part, before }: Trial): Router[] {
+export function affectedBy({ part, before }: Trial, among: Masters = before): Router[] {
   const isAffected = (router: Router): boolean =>
     part.kind === 'server' ||
     (part.kind === 'interface' && router.interface === part.name) ||
     router.tracked.some(({ kind, name }) => kind === part.kind && name === part.name);
-  return before.filter((router) => router.server === part.server && isAffected(router));
+  return among.filter((router) => router.server === part.server && isAffected(router));
 }
 
 /** Returns true if the result depends on the priority of the assumed peer, which is unknown. */

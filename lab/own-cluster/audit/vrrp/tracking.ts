@@ -5,7 +5,7 @@ import type { Instance, Keepalived } from '../../formats/keepalived.ts';
 import { optionOf, valueOf, type Option, type Place } from '../../source.ts';
 
 export type IgnoredBecause =
-  'undefined' | 'defined-later' | 'untracked' | 'only-on-peer' | 'sync-group' | 'owner';
+  'undefined' | 'defined-later' | 'untracked' | 'only-on-peer' | 'sync-group' | 'owner' | 'no-program';
 
 export interface Tracked {
   kind: 'check' | 'process' | 'interface';
@@ -15,6 +15,8 @@ export interface Tracked {
   at: Place;
   /** Why a failure has no effect at all. */
   ignoredBecause?: IgnoredBecause;
+  /** True for a check whose command can never succeed. */
+  alwaysFails?: boolean;
 }
 
 /** @param isOwner true if the instance has the priority 255, which no weight changes */
@@ -23,7 +25,9 @@ export function trackedBy(keepalived: Keepalived, instance: Instance, isOwner: b
     .filter((each) => !isOwnInterface(each, instance))
     .map((each) => withoutUnusableWeight(each, instance, isOwner));
   const ofGroup = trackedByGroup(keepalived, instance);
-  return merged([...own, ...interfacesInUse(instance), ...ofGroup, ...untrackedChecks(keepalived)]);
+  // It is enough to try an unused check with one instance.
+  const untracked = instance === keepalived.instances[0] ? untrackedChecks(keepalived) : [];
+  return merged([...own, ...interfacesInUse(instance), ...ofGroup, ...untracked]);
 }
 
 /** keepalived drops the weights in a sync group's own lists if a member is an owner. */
@@ -121,9 +125,11 @@ export function addressEntries(options: readonly Option[]): Option[] {
 }
 
 function untrackedChecks({ checks, instances }: Keepalived): Tracked[] {
-  const tracked = instances.flatMap(({ options }) => entriesOf(options, 'track_script')).map(subjectOf);
+  const tracked = new Set(
+    instances.flatMap(({ options }) => entriesOf(options, 'track_script')).map(subjectOf),
+  );
   return checks
-    .filter(({ name }) => !tracked.includes(name))
+    .filter(({ name }) => !tracked.has(name))
     .map(({ name, at }) => ({ kind: 'check', name, weight: 0, at, ignoredBecause: 'untracked' }));
 }
 

@@ -1,9 +1,9 @@
 // Finds states in which two servers hold one address, although both are connected.
 import { listed } from '../../../util/text/counted.ts';
-import { finding, type AuditFinding } from '../finding.ts';
+import { finding, seriousIf, type AuditFinding } from '../finding.ts';
 import { obstacleBetween } from './adverts.ts';
 import { hasLink, priorityOf, type Masters, type Part } from './election.ts';
-import { shareAddress, type Router } from './routers.ts';
+import { sharingAddressWith, type Router } from './routers.ts';
 import { failureOf, type Simulation } from './simulate.ts';
 
 interface Moment {
@@ -29,8 +29,8 @@ export function twoMasters({ starts, trials }: Simulation): AuditFinding[] {
         .map(({ server, instance }) => `${server} ${instance.name}`)
         .sort()
         .join();
-      const clash = clashFinding(winner, loser, moment);
-      if (clash !== undefined && !found.has(key)) found.set(key, clash);
+      const clash = found.has(key) ? undefined : clashFinding(winner, loser, moment);
+      if (clash !== undefined) found.set(key, clash);
     }
   return [...found.values()];
 }
@@ -39,8 +39,8 @@ export function twoMasters({ starts, trials }: Simulation): AuditFinding[] {
 function clashesIn(masters: Masters, failed: readonly Part[]): [Router, Router][] {
   const connected = masters.filter((each) => hasLink(each, failed));
   return connected.flatMap((winner) =>
-    connected
-      .filter((loser) => loser.server !== winner.server && shareAddress(winner, loser))
+    sharingAddressWith(winner, connected)
+      .filter((loser) => loser.server !== winner.server)
       .filter((loser) => priorityOf(loser, failed) <= priorityOf(winner, failed))
       .map((loser): [Router, Router] => [winner, loser]),
   );
@@ -51,9 +51,11 @@ function clashFinding(winner: Router, loser: Router, { states, opening }: Moment
   if (obstacle === undefined) return undefined;
   const shared = listed(winner.addresses.filter((each) => loser.addresses.includes(each)));
   const isCertain = states.every((masters) => masters.includes(winner) && masters.includes(loser));
-  return finding('servers-differ', 'serious', obstacle.at, {
+  const { acceptedSince } = obstacle;
+  const exception = acceptedSince === undefined ? '' : `, unless keepalived is ${acceptedSince} or later`;
+  return finding('servers-differ', seriousIf(acceptedSince === undefined), obstacle.at, {
     message: obstacle.message,
-    consequence: `${opening}, ${winner.server} and ${loser.server} ${isCertain ? 'both hold' : 'can both hold'} ${shared}.`,
+    consequence: `${opening}, ${winner.server} and ${loser.server} ${isCertain ? 'both hold' : 'can both hold'} ${shared}${exception}.`,
     remedy: obstacle.remedy,
   });
 }
