@@ -9,12 +9,14 @@ import {
 import { routersOf } from '../../lab/own-cluster/audit/vrrp/routers.ts';
 import { readKeepalived } from '../../lab/own-cluster/formats/keepalived.ts';
 import { Dice, checks, interfaces, randomCluster } from './random-cluster.ts';
-import { RealCluster } from './real-cluster.ts';
+import { holdingText, RealCluster } from './real-cluster.ts';
 
 export interface Comparison {
   steps: number;
   /** The steps for which the simulation named more than one result, because timing decides. */
   openSteps: number;
+  /** The steps after which a server held an address, but no client could connect to it. */
+  blockedSteps: number;
   /** The first disagreement, with the files and the log. */
   disagreement?: string;
 }
@@ -49,8 +51,8 @@ function stepsOf(servers: readonly string[], seed: number): Step[] {
 }
 
 function holdingsIn(masters: Masters): string {
-  const holdings = masters.flatMap(({ server, addresses }) =>
-    addresses.map((each) => `${each} on ${server}`),
+  const holdings = masters.flatMap(({ server, addresses, dropsTraffic }) =>
+    addresses.map((each) => holdingText(each, server, dropsTraffic === undefined)),
   );
   return holdings.sort().join(', ');
 }
@@ -83,7 +85,7 @@ export async function compare(seed: number): Promise<Comparison> {
   const routers = [...files].flatMap(([server, text]) =>
     routersOf(server, readKeepalived({ file: server, kind: 'keepalived', text }, [])),
   );
-  const comparison: Comparison = { steps: 0, openSteps: 0 };
+  const comparison: Comparison = { steps: 0, openSteps: 0, blockedSteps: 0 };
   const real = new RealCluster(files);
   let failed = servers.map(serverPart);
   let states: Masters[] = [[]];
@@ -101,6 +103,7 @@ export async function compare(seed: number): Promise<Comparison> {
       const observed = await observe(real, predicted, longestTimerMs + silenceMarginMs, mayNeverRest);
       comparison.steps += 1;
       if (predicted.size > 1) comparison.openSteps += 1;
+      if (observed.includes('no client')) comparison.blockedSteps += 1;
       // A disturbed master can still lose its addresses before the next step.
       states = settle(
         election,
@@ -114,7 +117,7 @@ export async function compare(seed: number): Promise<Comparison> {
     return comparison;
   } catch (error) {
     const log = real.log
-      .filter((line) => !/^(?:done|holds )|discarding$|unexpected ip/.test(line))
+      .filter((line) => !/^(?:done|holds |connects )|discarding$|unexpected ip/.test(line))
       .slice(-loggedLines);
     const texts = [...files].map(([server, text]) => `# ${server}\n${text}`);
     return { ...comparison, disagreement: [String(error), ...texts, ...log].join('\n') };

@@ -2,7 +2,10 @@
 import { compare, type Comparison } from './compare.ts';
 
 const setSize = 200;
-/** CI runs these. They have two and three servers, sync groups, weights, nopreempt and unicast. */
+/**
+ * CI runs these. They have two and three servers, sync groups, weights, nopreempt, unicast, strict mode (10),
+ * and a check that needs a shell (21).
+ */
 const quickSeeds = [7, 10, 13, 21, 26, 27];
 /** The servers mostly sleep, so many clusters can run side by side. */
 const laneCount = 50;
@@ -38,8 +41,9 @@ function describeSeeds(title: string, seeds: readonly number[]): void {
       const all = await Promise.all(results.values());
       const steps = all.reduce((sum, each) => sum + each.steps, 0);
       const openSteps = all.reduce((sum, each) => sum + each.openSteps, 0);
+      const blockedSteps = all.reduce((sum, each) => sum + each.blockedSteps, 0);
       process.stdout.write(
-        `    ${steps} steps; in ${openSteps} of them, the simulation named several results\n`,
+        `    ${steps} steps; in ${openSteps} of them, the simulation named several results; in ${blockedSteps}, a client could not connect\n`,
       );
     });
 

@@ -9,6 +9,8 @@ export interface RandomCluster {
 }
 
 export const interfaces = ['eth0', 'eth1', 'eth2'];
+/** The clients have a network of their own, which never fails. */
+export const clientNetwork = interfaces.length;
 export const checks = ['web', 'disk'];
 const serverNames = ['ash', 'elm', 'yew'];
 
@@ -17,6 +19,9 @@ export const addressOf = (server: string, network: number): string =>
 
 /** A check succeeds while this file exists. */
 export const healthFile = (server: string, check: string): string => `/run/${server}/${check}`;
+
+/** With these words after it, a check always fails. */
+export const forShell = '|| exit 1';
 
 export class Dice {
   readonly #seed: string;
@@ -62,6 +67,8 @@ interface Draft {
   /** Returns the same numbers on every server. */
   common: Dice;
   own: Dice;
+  /** Decides who accepts clients, and which checks need a shell. It is the same on every server. */
+  atRunTime: Dice;
 }
 
 /** Makes a choice that the servers share, except that now and then one of them deviates. */
@@ -84,7 +91,8 @@ export function randomCluster(seed: number): RandomCluster {
   const version = dice.chance(0.15) ? 2 : 3;
   const fileOf = (server: string): string => {
     const common = new Dice(`common ${seed}`);
-    return configuration({ server, servers, version, common, own: new Dice(`${server} ${seed}`) });
+    const atRunTime = new Dice(`run time ${seed}`);
+    return configuration({ server, servers, version, common, atRunTime, own: new Dice(`${server} ${seed}`) });
   };
   const files = new Map(servers.map((server) => [server, fileOf(server)]));
   const text = [...files.values()].join('');
@@ -101,18 +109,21 @@ function configuration(draft: Draft): string {
   const definitions = checks.map((check) => checkBlock(draft, check));
   const lateCount = own.chance(0.04) ? 1 : 0;
   const lines = [
-    ...block('global_defs', [`vrrp_version ${version}`, 'script_user root']),
     ...definitions.slice(lateCount).flat(),
     ...onlyIf(names.length > 1, ...syncGroup(draft, names.slice(0, common.pick([2, 3])))),
     ...names.flatMap((name, n) => instance(draft, name, n)),
     ...definitions.slice(0, lateCount).flat(),
   ];
-  return `${lines.join('\n')}\n`;
+  // keepalived refuses unicast in strict mode.
+  const isStrict = draft.atRunTime.chance(0.25) && !lines.some((line) => line.includes('unicast_peer'));
+  const globals = [`vrrp_version ${version}`, 'script_user root', ...onlyIf(isStrict, 'vrrp_strict')];
+  return `${[...block('global_defs', globals), ...lines].join('\n')}\n`;
 }
 
 function checkBlock(draft: Draft, check: string): string[] {
+  const rest = draft.atRunTime.chance(0.05) ? ` ${forShell}` : '';
   return block(`vrrp_script ${check}`, [
-    `script "/usr/bin/test -e ${healthFile(draft.server, check)}"`,
+    `script "/usr/bin/test -e ${healthFile(draft.server, check)}${rest}"`,
     'interval 1',
     'timeout 30',
     `weight ${mostlyShared(draft, (dice) => dice.pick(weights))}`,
@@ -162,6 +173,7 @@ function instance(draft: Draft, name: string, n: number): string[] {
     ...onlyIf(sometimes(draft, 0.1), `preempt_delay ${preemptDelaySeconds}`),
     ...onlyIf(sometimes(draft, 0.06), 'dont_track_primary'),
     ...onlyIf(hasPassword, ...block('authentication', ['auth_type PASS', 'auth_pass example'])),
+    ...onlyIf(draft.atRunTime.chance(0.3), draft.atRunTime.pick(['accept', 'no_accept', 'strict_mode off'])),
     ...unicast(draft, network),
     ...block('virtual_ipaddress', [
       `192.0.2.${n + 1}/32${device}`,

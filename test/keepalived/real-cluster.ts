@@ -6,7 +6,7 @@ import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Part } from '../../lab/own-cluster/audit/vrrp/election.ts';
-import { addressOf, checks, healthFile, interfaces } from './random-cluster.ts';
+import { addressOf, checks, clientNetwork, forShell, healthFile, interfaces } from './random-cluster.ts';
 
 const answerLimitMs = 120_000;
 const namespaces = ['--net', '--pid', '--mount', '--fork', '--kill-child', '--mount-proc'];
@@ -16,6 +16,14 @@ const namespaces = ['--net', '--pid', '--mount', '--fork', '--kill-child', '--mo
 const nicenessChange = '-15';
 
 const macOf = (address: string): string => `02:00:${address.replaceAll('.', ':').replace(/\b\d\b/g, '0$&')}`;
+
+const port = 8080;
+const listen = `perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => ${port}, Listen => 9) or die; 1 while $s->accept'`;
+/** The kernel completes the handshake within the call, so a short wait is enough even on a busy host. */
+const connect = `perl -MIO::Socket::INET -e 'exit !IO::Socket::INET->new(PeerAddr => shift, PeerPort => ${port}, Timeout => 0.5)'`;
+
+export const holdingText = (address: string, server: string, canConnect: boolean): string =>
+  `${address} on ${server}${canConnect ? '' : ' (no client can connect)'}`;
 
 export class RealCluster {
   /** The output of all servers, and the steps of the test. */
@@ -45,6 +53,8 @@ export class RealCluster {
     await this.#run([
       'mount -t tmpfs tmpfs /run',
       ...interfaces.map((name) => `ip link add name lan-${name} up type bridge mcast_snooping 0`),
+      'ip link add name lan-clients up type bridge',
+      `ip address add 10.0.${clientNetwork}.1/24 dev lan-clients`,
       ...[...this.#files].flatMap(([server, text]) => [
         `mkdir /run/${server}`,
         `cat >/run/${server}/keepalived.conf <<'END'\n${text}END`,
@@ -52,6 +62,8 @@ export class RealCluster {
         `ip netns add ${server}`,
         `ip -n ${server} link set lo up`,
         ...interfaces.flatMap((name, network) => this.#cable(server, name, network)),
+        ...this.#cable(server, 'clients', clientNetwork),
+        `ip netns exec ${server} ${listen} </dev/null &`,
       ]),
     ]);
   }
@@ -104,10 +116,11 @@ export class RealCluster {
       await this.#awaitLine(from, new RegExp(`^${server} .*(?:VRRP_Script\\(${check}\\)|${unused(check)})`));
   }
 
-  /** Waits until keepalived has noticed the change, unless it has said that it does not run this check. */
+  /** Waits until keepalived has noticed the change, unless it does not run this check, or it always fails. */
   async #changeCheck({ server, name }: Part, command: string, result: string): Promise<void> {
     const from = this.log.length;
     await this.#run([`${command} ${healthFile(server, name)}`]);
+    if (this.#files.get(server)?.includes(`${healthFile(server, name)} ${forShell}`) === true) return;
     if (this.log.some((line) => line.startsWith(server) && line.includes(unused(name)))) return;
     await this.#awaitLine(from, new RegExp(`^${server} .*VRRP_Script\\(${name}\\) ${result}`));
   }
@@ -126,17 +139,27 @@ export class RealCluster {
     return false;
   }
 
-  /** Returns the virtual addresses that the kernels have, e.g. `192.0.2.1 on ash`, sorted. */
+  /** Returns the virtual addresses that the kernels have, and whether a client can connect there, sorted. */
   async holdings(): Promise<string[]> {
     const output = await this.#run(
       [...this.#files.keys()].map((server) => `echo holds ${server} $(ip -n ${server} -4 -brief address)`),
     );
-    return output
-      .filter((line) => line.startsWith('holds '))
-      .flatMap((line) =>
-        (line.match(/192\.0\.2\.\d+/g) ?? []).map((each) => `${each} on ${line.split(' ')[1] ?? ''}`),
-      )
-      .sort();
+    const holdings: string[] = [];
+    for (const line of output.filter((each) => each.startsWith('holds '))) {
+      const server = line.split(' ')[1] ?? '';
+      for (const address of line.match(/192\.0\.2\.\d+/g) ?? [])
+        holdings.push(holdingText(address, server, await this.#canConnect(address, server)));
+    }
+    return holdings.sort();
+  }
+
+  /** The client has a route to this server, because several servers may hold the address. */
+  async #canConnect(address: string, server: string): Promise<boolean> {
+    const output = await this.#run([
+      `ip route replace ${address} via ${addressOf(server, clientNetwork)}`,
+      `if ${connect} ${address} </dev/null; then echo connects ${address}; fi`,
+    ]);
+    return output.includes(`connects ${address}`);
   }
 
   async end(): Promise<void> {
