@@ -66,7 +66,8 @@ export const mayImport = {
     'lab/providers/qemu lab/providers/vagrant/hypervisor.ts',
   'lab/providers/vagrant/hypervisor.ts': 'lab/machines',
   'lab/providers/libvirt': 'lab/machines/host lab/machines lab/providers/vagrant/hypervisor.ts lab/util',
-  'lab/providers/virtualbox': 'lab/machines/host lab/machines lab/providers/vagrant/hypervisor.ts lab/util',
+  'lab/providers/virtualbox':
+    'lab/machines/host lab/machines lab/provider.ts lab/providers/vagrant/hypervisor.ts lab/util',
 
   // running, keeping, judging and showing
   'lab/run/analysis': 'lab/results lab/scenario.ts lab/stack',

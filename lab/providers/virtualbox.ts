@@ -2,7 +2,7 @@ import type { Provider } from '../provider.ts';
 import { vagrantProvider, type BoxProviderOptions } from './vagrant.ts';
 import { boxOfNodes } from './vagrant/source-box.ts';
 import type { Hypervisor } from './vagrant/hypervisor.ts';
-import { limitingFailedRestores } from './virtualbox-restores.ts';
+import { limitingFailedRestores } from './virtualbox/restores.ts';
 import { virtualboxHypervisor } from './virtualbox/hypervisor.ts';
 import { pauseLimitIn } from './virtualbox/pause-limit.ts';
 import { installedTools } from './virtualbox/tools.ts';

@@ -8,9 +8,6 @@ const root = join(import.meta.dirname, '..', '..');
 
 /** These files are part of a cycle if imports of types count. The list may only shrink. */
 const knownInTypeCycles = [
-  'lab/campaigns/nightly/regressions/accept.ts',
-  'lab/campaigns/nightly/regressions/gather-night.ts',
-  'lab/campaigns/nightly/regressions/read-nights.ts',
   'lab/cli/commands/nightly.ts',
   'lab/cli/help.ts',
   'lab/cli/nights/night-list.ts',

@@ -1,8 +1,8 @@
-import type { Baseline } from '../../../results/nights/baseline.ts';
 import { acceptedFailuresOf, historyOf } from './accept.ts';
+import type { NightSources } from './read-nights.ts';
 import type { AcceptedFailure } from './failed-checks.ts';
 import { figuresOf, stallsOf } from './night-figures.ts';
-import type { CellJudgement, Judgement, Rules } from '../../../results/nights/judgement.ts';
+import type { Judgement, Rules } from '../../../results/nights/judgement.ts';
 import type { NightPoint, NightReport } from '../../../results/nights/night-report.ts';
 import { inOrderOfHistory, inOrderOfPlan, measuredRuns, type Night } from '../../../results/nights/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
@@ -12,19 +12,6 @@ import { distributionOf } from '../../../util/statistics.ts';
 
 /** The number of nights in a sparkline, including the current night. */
 const trendNights = 30;
-
-/** Everything that is read from a results folder to judge a night. */
-export interface NightSources {
-  /** Oldest first. */
-  runs: readonly RunSummary[];
-  nights: readonly Night[];
-  baseline: Baseline;
-  /** Broken records and nights. */
-  unreadable: readonly UnreadableRun[];
-  /** Verdicts of earlier nights, by night and cell. */
-  earlierVerdicts: ReadonlyMap<string, ReadonlyMap<string, CellJudgement['verdict']>>;
-  runsWithReport: ReadonlySet<string>;
-}
 
 /** A night and its history. This is everything in the night's report except the judgement. */
 export interface GatheredNight extends Omit<NightReport, 'judgement'> {

@@ -3,14 +3,27 @@ import { join, sep } from 'node:path';
 import type { CellJudgement } from '../../../results/nights/judgement.ts';
 import type { RunRecord } from '../../../results/record.ts';
 import { emptyBaseline, readBaseline } from '../../../store/baseline-file.ts';
-import type { Store } from '../../../results/store.ts';
+import type { Store, UnreadableRun } from '../../../results/store.ts';
 import { versionsOfRun } from '../../../results/summarise.ts';
 import { readJudgement } from '../../../store/judgement-file.ts';
 import { readNights } from '../../../store/night-files.ts';
-import type { NightSources } from './gather-night.ts';
+import type { Baseline } from '../../../results/nights/baseline.ts';
 import { reasonOf } from '../../../util/input/strict-schema.ts';
 import { inOrderOfHistory, type Night } from '../../../results/nights/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
+
+/** Everything that is read from a results folder to judge a night. */
+export interface NightSources {
+  /** Oldest first. */
+  runs: readonly RunSummary[];
+  nights: readonly Night[];
+  baseline: Baseline;
+  /** Broken records and nights. */
+  unreadable: readonly UnreadableRun[];
+  /** Verdicts of earlier nights, by night and cell. */
+  earlierVerdicts: ReadonlyMap<string, ReadonlyMap<string, CellJudgement['verdict']>>;
+  runsWithReport: ReadonlySet<string>;
+}
 
 /**
  * Returns the nights of a results folder, oldest first.

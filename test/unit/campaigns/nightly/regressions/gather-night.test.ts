@@ -1,9 +1,6 @@
 import { expect } from 'chai';
-import {
-  gatherNight,
-  judgedNight,
-  type NightSources,
-} from '../../../../../lab/campaigns/nightly/regressions/gather-night.ts';
+import { gatherNight, judgedNight } from '../../../../../lab/campaigns/nightly/regressions/gather-night.ts';
+import type { NightSources } from '../../../../../lab/campaigns/nightly/regressions/read-nights.ts';
 import { Rules, type CellJudgement, type Judgement } from '../../../../../lab/results/nights/judgement.ts';
 import type { Night } from '../../../../../lab/results/nights/night.ts';
 import { summaryOf } from '../../../../../lab/results/summarise.ts';

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
-import { debian12 } from '../../../lab/machines/platforms/debian-12.ts';
-import type { LabRequest } from '../../../lab/provider.ts';
-import { limitingFailedRestores } from '../../../lab/providers/virtualbox-restores.ts';
-import { TooSlowError } from '../../../lab/providers/virtualbox/pause-limit.ts';
-import { tryRestore } from '../../../lab/run/cluster/restore.ts';
-import { HostError, InfrastructureError, TimeoutError } from '../../../lab/util/errors.ts';
-import { failureOf } from '../../fakes/failure.ts';
-import { fakeLab, fakeTopology } from '../../fakes/lab.ts';
-import { fakeSpec, fakeStack, heardProgress } from '../../fakes/stack.ts';
+import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
+import type { LabRequest } from '../../../../lab/provider.ts';
+import { limitingFailedRestores } from '../../../../lab/providers/virtualbox/restores.ts';
+import { TooSlowError } from '../../../../lab/providers/virtualbox/pause-limit.ts';
+import { tryRestore } from '../../../../lab/run/cluster/restore.ts';
+import { HostError, InfrastructureError, TimeoutError } from '../../../../lab/util/errors.ts';
+import { failureOf } from '../../../fakes/failure.ts';
+import { fakeLab, fakeTopology } from '../../../fakes/lab.ts';
+import { fakeSpec, fakeStack, heardProgress } from '../../../fakes/stack.ts';
 
 const never = new AbortController().signal;
 const requestOf = (name: string): LabRequest => ({ name, topology: fakeTopology, platform: debian12 });

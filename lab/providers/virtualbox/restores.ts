@@ -1,6 +1,6 @@
-import { UnusableSnapshotError, type Provider } from '../provider.ts';
-import { HostError, InfrastructureError, TimeoutError } from '../util/errors.ts';
-import { TooSlowError } from './virtualbox/pause-limit.ts';
+import { UnusableSnapshotError, type Provider } from '../../provider.ts';
+import { HostError, InfrastructureError, TimeoutError } from '../../util/errors.ts';
+import { TooSlowError } from './pause-limit.ts';
 
 const hint =
   'some releases of VirtualBox cannot restore saved states; users report it of 7.1.12 on Windows and 7.2.14 on Apple silicon. If this recurs, try another release';
