@@ -56,7 +56,9 @@ export async function newNight(
       without.some(({ isExcluded }) => isExcluded)
         ? 'nothing to run: all cells that apply are excluded'
         : 'nothing to run: no scenario applies to these stacks',
-      without.map(({ cell, why }) => `${cell}: ${why}`).join('; '),
+      without.length === 0
+        ? "--scenarios only chooses among the scenarios that nightly.yaml lists for a stack; see 'lab nightly --list'"
+        : without.map(({ cell, why }) => `${cell}: ${why}`).join('; '),
     );
   const allCells = all.map(({ cell }) => cell);
   const ownCells = shard === null ? allCells : (splitCells(allCells, shard.of)[shard.index - 1] ?? []);

@@ -54,6 +54,17 @@ describe('lab nightly --list', () => {
       expect(labsAtOnce).to.be.greaterThan(0);
     }));
 
+  it('says why nothing is left if --scenarios names none that the file lists for the stack', () =>
+    inFolder(async (folder) => {
+      await writeFile(
+        join(folder, 'nightly.yaml'),
+        'stacks: [{stack: heartbeat-sarge, scenarios: [reboot]}]\n',
+      );
+      const { code, stderr } = await runLab(folder, [...qemu, '--list', '--scenarios', 'hard-halt']);
+      expect(code).to.equal(64);
+      expect(stderr).to.include('hint: --scenarios only chooses among the scenarios');
+    }));
+
   it('gives a cell its known failure only with default settings, and shows what is excluded', () =>
     inFolder(async (folder) => {
       const variant = '{stack: heartbeat-sarge, label: slow, settings: {deadtime: 30}}';
