@@ -1,5 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { UsageError } from '../util/errors.ts';
+import { groupBy } from '../util/group-by.ts';
+import { memoised } from '../util/memoised.ts';
 import { kindByPath, pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { nameOf, unreadable, valueOf, type Source } from './source.ts';
 import type { Configuration } from './cluster.ts';
@@ -8,7 +10,7 @@ import { isSameMachine, nodeLists, type NamedNode } from './nodes.ts';
 
 export const backupPath = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
 
-export const hasNonstandardName = ({ file, path = file }: Source): boolean => kindByPath(path) === undefined;
+export const hasNonstandardName = memoised(({ file, path = file }: Source) => kindByPath(path) === undefined);
 
 /**
  * Returns true for a pcs or crmsh script. Unlike a CIB dump, it may be one step of a setup, or an abandoned
@@ -38,17 +40,19 @@ export function choosePacemakerSources(sources: readonly Source[]): Source[] {
   const scripts = sources.filter(
     (each) => each === best || (each.kind === best.kind && isScript(each) && !backupPath.test(each.file)),
   );
-  const idsOf = ({ text }: Source): string[] =>
+  const idsOf = memoised(({ text }: Source): string[] =>
     [...text.matchAll(/^[^#\n]*?\b(?:primitive|(?:resource|stonith) create)[\s\\]+([\w.-]+)\s/gm)].map(
       ([, id = '']) => id,
-    );
-  const steps: Source[] = [];
+    ),
+  );
+  const steps = new Map<string, Source>();
+  const defined = new Set<string>();
   for (const each of scripts.toSorted((a, b) => idsOf(b).length - idsOf(a).length)) {
-    const defined = new Set(steps.flatMap(idsOf));
-    if (!steps.some(({ text }) => text === each.text) && !idsOf(each).some((id) => defined.has(id)))
-      steps.push(each);
+    if (steps.has(each.text) || idsOf(each).some((id) => defined.has(id))) continue;
+    steps.set(each.text, each);
+    for (const id of idsOf(each)) defined.add(id);
   }
-  return scripts.filter((each) => steps.includes(each));
+  return scripts.filter((each) => steps.get(each.text) === each);
 }
 
 /** Returns a function that gives the folder of the server to which a file belongs. */
@@ -69,16 +73,22 @@ function serverFolders(sources: readonly Source[]): (source: Source) => string {
  * side by side; the name of such a file then takes the place of the folder.
  */
 export function byServer(sources: readonly Source[]): [string, Source[]][] {
-  const serverFolderOf = serverFolders(sources);
+  const serverFolderOf = memoised(serverFolders(sources));
   const formatOf = ({ kind }: Source): Kind => (pacemakerKinds.includes(kind) ? 'cib' : kind);
   // Scripts with different names, and files of Ansible roles, may be parts of one setup, so they do not
   // indicate another server.
-  const isCounterpart = (one: Source, other: Source): boolean =>
-    formatOf(other) === formatOf(one) &&
-    serverFolderOf(other) !== serverFolderOf(one) &&
-    !/(?:^|\/)roles\//.test(one.file) &&
-    (!isScript(one) || nameOf(one) === nameOf(other));
-  const repeated = sources.filter((one) => sources.some((other) => isCounterpart(one, other)));
+  const keysInSeveralFolders = (keyOf: (source: Source) => string): Set<string> => {
+    const groups = [...groupBy(sources, keyOf)];
+    return new Set(groups.flatMap(([key, same]) => (new Set(same.map(serverFolderOf)).size > 1 ? key : [])));
+  };
+  const formatAndName = (source: Source): string => `${formatOf(source)} ${nameOf(source)}`;
+  const repeatedFormats = keysInSeveralFolders(formatOf);
+  const repeatedNames = keysInSeveralFolders(formatAndName);
+  const repeated = sources.filter(
+    (one) =>
+      !/(?:^|\/)roles\//.test(one.file) &&
+      (isScript(one) ? repeatedNames.has(formatAndName(one)) : repeatedFormats.has(formatOf(one))),
+  );
   const all = [
     ...new Set(repeated.filter(({ kind }) => kind !== 'versions' && kind !== 'verbatim').map(serverFolderOf)),
   ];
@@ -95,12 +105,12 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
   ensureFewServers(folders);
   return folders.map((folder) => {
     const own = sources.filter((source) => serverFolderOf(source) === folder);
+    const ownFormats = new Set(own.map(formatOf));
+    const ownNames = new Set(own.map(({ file }) => basename(file)));
     const isLacking = (source: Source): boolean =>
-      !own.some((each) =>
-        folders.includes(serverFolderOf(source))
-          ? formatOf(each) === formatOf(source)
-          : basename(each.file) === basename(source.file),
-      );
+      folders.includes(serverFolderOf(source))
+        ? !ownFormats.has(formatOf(source))
+        : !ownNames.has(basename(source.file));
     return [folder, [...own, ...sources.filter(isLacking)]];
   });
 }

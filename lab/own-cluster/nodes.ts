@@ -5,6 +5,7 @@ import type { Host } from './formats/drbd.ts';
 import { wordsOf } from './formats/heartbeat.ts';
 import { optionOf, valueOf, type Place } from './source.ts';
 import { hasPlaceholder } from './input/placeholders.ts';
+import { memoised } from '../util/memoised.ts';
 
 export interface NamedNode {
   name: string;
@@ -19,7 +20,7 @@ const asNode = ({ name, address, at }: Host): NamedNode => ({ name, addresses: [
  * Returns every list of nodes in the files. DRBD's lists come first, because they must have the exact host
  * names.
  */
-export function nodeLists({ drbd, haCf, corosync, cib }: Configuration): NamedNode[][] {
+export const nodeLists = memoised(({ drbd, haCf, corosync, cib }: Configuration): readonly NamedNode[][] => {
   return [
     ...(drbd?.resources ?? []).map(({ hosts }) => hosts.map(asNode)),
     wordsOf(haCf, 'node').map(({ value, at }) => ({ name: value, addresses: [], at })),
@@ -28,10 +29,10 @@ export function nodeLists({ drbd, haCf, corosync, cib }: Configuration): NamedNo
   ]
     .map((nodes) => nodes.filter(({ name }) => name !== '' && isIP(name) === 0))
     .filter((nodes) => nodes.length > 0 && !nodes.some(({ name }) => hasPlaceholder(name)));
-}
+});
 
 /** Returns the nodes with the names that the cluster manager uses; none if its files list no nodes. */
-export function clusterMembersOf({ haCf, corosync, cib }: Configuration): NamedNode[] {
+export const clusterMembersOf = memoised(({ haCf, corosync, cib }: Configuration): readonly NamedNode[] => {
   const corosyncMembers = corosyncNodes(corosync);
   const pacemakerMembers = (cib?.nodes ?? []).map((node) => ({
     ...node,
@@ -45,7 +46,7 @@ export function clusterMembersOf({ haCf, corosync, cib }: Configuration): NamedN
     nodes.filter(({ name }) => name !== '' && isIP(name) === 0),
   );
   return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
-}
+});
 
 /**
  * Returns true if a server defines no DRBD resource of its own, and the others account for all replicas. It

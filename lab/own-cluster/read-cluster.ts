@@ -14,7 +14,7 @@ import { readCorosync, sectionsOf } from './formats/corosync.ts';
 import { plainCrmsh } from './formats/crmsh.ts';
 import { joinDrbdFiles } from './formats/drbd-includes.ts';
 import { readDrbd, type Drbd } from './formats/drbd.ts';
-import { readHaCf, readHaresources } from './formats/heartbeat.ts';
+import { readHaCf, readHaresources, wordsOf } from './formats/heartbeat.ts';
 import { readExports, readNfsConf } from './formats/nfs.ts';
 import { unappliedQuorumCommands } from './formats/pcs-corosync.ts';
 import { readPcsScript } from './formats/pcs.ts';
@@ -22,9 +22,11 @@ import type { Collected } from './input/collect.ts';
 import { intendedNameOf, pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
 import { groupBy } from '../util/group-by.ts';
+import { memoised } from '../util/memoised.ts';
 import { asSentence } from '../util/text/sentence.ts';
 import { UnreadableError, nameOf, firstLineOf, unreadable, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
+import { ensureWithinLimit } from './limits.ts';
 import { isOlderThan } from './versions.ts';
 import { followResourceScripts } from './formats/resource-scripts.ts';
 import { readTestedKeepalived } from './formats/keepalived-config-test.ts';
@@ -119,10 +121,12 @@ function unmentionedSources(
     });
 }
 
+const textLinesOf = memoised(({ text }: Source) => text.split('\n'));
+
 /** Returns true if the only placeholders in a line are addresses or accounts, which the scheduler ignores. */
 function isHarmlessPlaceholder({ at }: Line, sources: readonly Source[]): boolean {
   const source = sources.find(({ file, path }) => file === at.file && path === undefined);
-  const line = source?.text.split('\n')[at.line - 1] ?? '';
+  const line = (source && textLinesOf(source)[at.line - 1]) ?? '';
   const ignored = '\\b(?:ip|ipaddr|cidr_netmask|nic|login|username|clientspec)=';
   const rest = line.replace(new RegExp(`${ignored}\\S+`, 'g'), '');
   return new RegExp(ignored).test(line) && !/unknown-\d|\$[\w{(]/.test(rest);
@@ -140,7 +144,8 @@ async function readConfiguration(
   /** Returns `chosen`. Marks the other files in `among` as unused, and reports those whose text differs. */
   const keepOnly = (chosen: Source[], among: readonly Source[]): Source[] => {
     const [first] = chosen;
-    for (const source of among.filter((each) => !chosen.includes(each))) {
+    const kept = new Set(chosen);
+    for (const source of among.filter((each) => !kept.has(each))) {
       unused.add(source);
       if (first === undefined || chosen.some(({ text }) => text === source.text)) continue;
       const isOwn = source.file.startsWith(folder) || given.some(({ file }) => file === folder);
@@ -183,9 +188,9 @@ async function readConfiguration(
     );
     if (sources.length === 0) return undefined;
     try {
-      const included = [...joinDrbdFiles(sources).files.values()];
+      const included = new Set(joinDrbdFiles(sources).files.values());
       for (const sameName of groupBy(sources, nameOf).values()) {
-        const used = sameName.filter((each) => included.includes(each));
+        const used = sameName.filter((each) => included.has(each));
         keepOnly(used.length > 0 ? used : bestFirst(sameName).slice(0, 1), sameName);
       }
       const drbd = await readDrbd(sources, tools);
@@ -222,8 +227,11 @@ async function readConfiguration(
     exports: (await readOrReport(() => all('exports').flatMap(readExports))) ?? [],
     nfsConf: (await readOrReport(() => readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped))) ?? [],
   };
+  const nodeCount = sectionsOf(plain.corosync, 'nodelist.node').length + wordsOf(plain.haCf, 'node').length;
+  ensureWithinLimit('the cluster', nodeCount, 'nodes');
+  ensureWithinLimit('the cluster', plain.exports.length, 'exports');
   const [cib, drbd] = await Promise.all([
-    readOrReport(() => pacemaker && readCib([pacemaker, ...later], tools, report)),
+    readOrReport(() => pacemaker && readCib([pacemaker, ...later], tools, report, nodeCount)),
     readDrbdFiles(),
   ]);
   // pcs always writes a nodelist, so a file without one is not the result of `pcs cluster setup`.

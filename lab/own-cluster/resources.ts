@@ -42,11 +42,11 @@ export const serviceKinds: readonly ResourceKind[] = [
   'lun',
 ];
 
-export function kindOf({ agent, type }: Resource): ResourceKind {
+export const kindOf = memoised(({ agent, type }: Resource): ResourceKind => {
   if (agent.startsWith('stonith:')) return 'fence';
   const found = Object.entries(kinds).find(([, pattern]) => pattern.test(type.replace(/\.service$/, '')));
   return (found?.[0] ?? 'other') as ResourceKind;
-}
+});
 
 /** Returns the cluster manager; undefined if the files do not show it. */
 export function managerOf(
@@ -70,10 +70,19 @@ export function resourceLinesOf(configuration: Configuration): ResourceLine[] {
 
 /** Returns the resources of these kinds, or all resources if no kind is given. */
 export function resourcesOf(configuration: Configuration, ...wanted: ResourceKind[]): Resource[] {
-  const all =
-    configuration.cib?.resources ?? resourceLinesOf(configuration).flatMap(({ resources }) => resources);
-  return all.filter((resource) => wanted.length === 0 || wanted.includes(kindOf(resource)));
+  const known = resourceListsOf(configuration);
+  const key = wanted.join();
+  const list =
+    known.get(key) ??
+    (
+      configuration.cib?.resources ?? resourceLinesOf(configuration).flatMap(({ resources }) => resources)
+    ).filter((resource) => wanted.length === 0 || wanted.includes(kindOf(resource)));
+  known.set(key, list);
+  return [...list];
 }
+
+/** The results of `resourcesOf` so far. */
+const resourceListsOf = memoised<Configuration, Map<string, Resource[]>>(() => new Map());
 
 /** Returns what the user's own script for a resource promotes or mounts. */
 export function scriptedBy({ ownScript }: Resource, kind: 'drbd' | 'filesystem'): Resource[] {
@@ -81,11 +90,11 @@ export function scriptedBy({ ownScript }: Resource, kind: 'drbd' | 'filesystem')
 }
 
 /** Returns the Filesystem resources, and the mounts in the user's own scripts. */
-export function allMountsOf(configuration: Configuration): Resource[] {
+export const allMountsOf = memoised((configuration: Configuration): readonly Resource[] => {
   return resourcesOf(configuration).flatMap((each) =>
     kindOf(each) === 'filesystem' ? each : scriptedBy(each, 'filesystem'),
   );
-}
+});
 
 /** Returns the resource whose script does this, or else the resource itself. */
 export function ownerOf(configuration: Configuration, part: Resource): Resource {
@@ -192,19 +201,26 @@ export function movingWith(configuration: Configuration, resource: Resource): Re
   return together.get(resource) ?? [resource];
 }
 
+const colocationsByFollower = memoised(({ cib }: Configuration) =>
+  groupBy(
+    (cib?.constraints ?? []).filter(({ kind }) => kind === 'colocation'),
+    ({ follower }) => follower,
+  ),
+);
+
 /** Returns the resources that this one must run beside, directly or through others. This includes clones. */
 export function leadersOf(configuration: Configuration, resource: Resource): Resource[] {
-  const colocations = (configuration.cib?.constraints ?? []).filter(({ kind }) => kind === 'colocation');
+  const byFollower = colocationsByFollower(configuration);
   const found = new Set([resource]);
   for (const each of found) {
-    const own = colocations.filter(({ follower }) => membersOf(configuration, follower).includes(each));
+    const own = [each, ...each.parents].flatMap(({ id }) => byFollower.get(id) ?? []);
     for (const leader of own.flatMap((one) => membersOf(configuration, one.leader))) found.add(leader);
   }
   return [...found].filter((each) => each !== resource);
 }
 
 /** Returns the exports of /etc/exports and of the agent exportfs. */
-export function exportsOf(configuration: Configuration): Export[] {
+export const exportsOf = memoised((configuration: Configuration): readonly Export[] => {
   const agentExports = resourcesOf(configuration, 'export').flatMap(({ params, at }) => {
     const words = (name: string): string[] =>
       (valueOf(params, name) ?? '').split(/\s+/).filter((word) => word !== '');
@@ -217,7 +233,7 @@ export function exportsOf(configuration: Configuration): Export[] {
     return clients === '' ? [] : words('directory').map((directory) => ({ directory, clients, options, at }));
   });
   return [...agentExports, ...configuration.exports];
-}
+});
 
 /** Returns the exportfs resources whose clientspec is a list. No client matches it. */
 export function exportsWithClientList(configuration: Configuration): Resource[] {
@@ -263,9 +279,9 @@ export function outermostOf(resource: Resource): Resource | Parent {
   return resource.parents.at(-1) ?? resource;
 }
 
-export function locationsOf({ cib }: Configuration): Element[] {
+export const locationsOf = memoised(({ cib }: Configuration): readonly Element[] => {
   return descendantsOf(cib?.configuration, 'rsc_location');
-}
+});
 
 /** Returns the location constraints that name each resource, or its group or clone. */
 export const locationsByResource = memoised(
@@ -286,8 +302,12 @@ export function drbdResourceOf({ drbd }: Configuration, disk: Resource): DrbdRes
 }
 
 export function isBelow(path: string, folder: string | undefined): boolean {
-  return folder !== undefined && posix.join(path, '/').startsWith(posix.join(folder, '/'));
+  return folder !== undefined && asFolder(path).startsWith(asFolder(folder));
 }
+
+/** Returns a path in its normal form, with a slash at its end. Most paths need no normalising, which is slow. */
+const asFolder = (path: string): string =>
+  /\/[/.]|^\.|\/$|^$/.test(path) ? posix.join(path, '/') : `${path}/`;
 
 /** Returns the number of the DRBD device that a path names; undefined for another device. */
 export function minorOf({ drbd }: Configuration, device = ''): number | undefined {

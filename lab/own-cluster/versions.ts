@@ -1,5 +1,6 @@
 import type { Configuration } from './cluster.ts';
 import { linesOf, valueOf, type Option } from './source.ts';
+import { memoised } from '../util/memoised.ts';
 
 /**
  * Matches a version as rpm -qa, dpkg -l, /proc/drbd, os-release and the sysinfo.txt of crm report write it.
@@ -19,19 +20,21 @@ const patterns = {
 export type Software = keyof typeof patterns;
 
 /** Returns the versions on the user's servers, as far as the files show them. */
-export function versionsOf({ sources, cib }: Configuration): (Option & { name: Software })[] {
-  const lines = [
-    ...sources.filter(({ kind }) => kind === 'versions').flatMap(linesOf),
-    ...(cib?.properties ?? [])
-      .filter(({ name }) => name === 'dc-version')
-      .map(({ value, at }) => ({ text: `pacemaker ${value}`, at })),
-  ];
-  return Object.entries(patterns).flatMap(([name, pattern]) => {
-    const line = lines.find(({ text }) => pattern.test(text));
-    if (line === undefined) return [];
-    return { name: name as Software, value: pattern.exec(line.text)?.[1] ?? '', at: line.at };
-  });
-}
+export const versionsOf = memoised(
+  ({ sources, cib }: Configuration): readonly (Option & { name: Software })[] => {
+    const lines = [
+      ...sources.filter(({ kind }) => kind === 'versions').flatMap(linesOf),
+      ...(cib?.properties ?? [])
+        .filter(({ name }) => name === 'dc-version')
+        .map(({ value, at }) => ({ text: `pacemaker ${value}`, at })),
+    ];
+    return Object.entries(patterns).flatMap(([name, pattern]) => {
+      const line = lines.find(({ text }) => pattern.test(text));
+      if (line === undefined) return [];
+      return { name: name as Software, value: pattern.exec(line.text)?.[1] ?? '', at: line.at };
+    });
+  },
+);
 
 export function versionOf(configuration: Configuration, software: Software): string | undefined {
   return valueOf(versionsOf(configuration), software);

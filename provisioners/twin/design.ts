@@ -4,6 +4,7 @@ import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { collectHint } from '../../lab/own-cluster/input/collect.ts';
+import { memoised } from '../../lab/util/memoised.ts';
 import { secretStandIn } from '../../lab/util/text/secrets.ts';
 import {
   exportsWithClientList,
@@ -42,14 +43,18 @@ export interface Design extends Layout {
   testedServices: [TestedService, ...TestedService[]];
 }
 
+/** Returns a finding about an unfilled template value, or an error that keeps the cluster from starting. */
+const obstacleIn = memoised((cluster: OwnCluster) =>
+  audit(cluster).find((each) => each.id === 'placeholder' || keepsFromStarting(each)),
+);
+
 /**
  * Derives a twin from the user's files.
  * @throws NoTwinError if they lack something, or use an unsupported feature
  */
 export function designOf(whole: OwnCluster, options: TwinOptions, addCaveat: Input['addCaveat']): Design {
   const given = withoutUnusedDrbd(whole, addCaveat);
-  // Refuse files with an unfilled template value, or with an error that keeps the cluster from starting.
-  const obstacle = audit(given).find((each) => each.id === 'placeholder' || keepsFromStarting(each));
+  const obstacle = obstacleIn(given);
   if (obstacle !== undefined)
     throw new NoTwinError(obstacle, obstacle.message.replace(/\.$/, ''), obstacle.remedy);
   const [parseError] = given.unread;
@@ -162,7 +167,8 @@ function addSystemCaveats({ configuration, options, system, mainFile, addCaveat 
   );
   for (const { name, value, at } of versionsOf(configuration))
     if (value !== versions[name]) addCaveat(at, `Your ${name} is ${value}; the twin runs ${versions[name]}.`);
-  const secret = configuration.sources.flatMap(linesOf).find(({ text }) => text.includes(secretStandIn));
+  const hasSecret = ({ text }: { text: string }): boolean => text.includes(secretStandIn);
+  const secret = configuration.sources.filter(hasSecret).flatMap(linesOf).find(hasSecret);
   if (secret !== undefined) addCaveat(secret.at, 'Passwords and shared secrets are replaced.', 'routine');
 }
 

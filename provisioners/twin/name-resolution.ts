@@ -1,10 +1,11 @@
 import { isIP } from 'node:net';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import { hostEntriesOf, type HostEntry } from '../../lab/own-cluster/formats/hosts.ts';
 import { exportsOf } from '../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
+import { memoised } from '../../lab/util/memoised.ts';
 import { file } from '../parts/guest/steps.ts';
-import { hasName, hostEntriesOf, type HostEntry } from './hosts-file.ts';
 import { nthAddress } from './ipv4.ts';
 import { ipOf, type Layout } from './layout.ts';
 import type { Client } from './client.ts';
@@ -25,7 +26,8 @@ export function hostsSteps(layout: Layout, clients: readonly Client[]): PlanStep
     ...others.map(({ name }) => ({ name, configuration: layout.configuration })),
     ...layout.servers.map(({ node, configuration }) => ({ name: node, configuration })),
   ];
-  const byText = groupBy(machines, ({ configuration }) => hostsText(layout, clients, configuration));
+  const textOf = memoised((configuration: Configuration) => hostsText(layout, clients, configuration));
+  const byText = groupBy(machines, ({ configuration }) => textOf(configuration));
   return [...byText].map(([text, same]) =>
     file(
       same.map(({ name }) => name),
@@ -38,16 +40,28 @@ export function hostsSteps(layout: Layout, clients: readonly Client[]): PlanStep
 /** Returns the user's lines, followed by the names that the twin needs and the file lacks. */
 function hostsText(layout: Layout, clients: readonly Client[], configuration: Configuration): string {
   const needed = neededEntries(layout, clients);
-  const own = hostEntriesOf(configuration).map((entry) => withoutConflicts(layout, entry, needed));
+  const addressInTwin = new Map(
+    needed.toReversed().flatMap(({ address, names }) => names.map((name) => [name.toLowerCase(), address])),
+  );
+  const own = hostEntriesOf(configuration).map((entry) => withoutConflicts(layout, entry, addressInTwin));
+  const ownNames = namesIn(own);
   const lacking = needed.map(({ address, names }) => ({
     address,
-    names: names.filter((name) => !own.some((entry) => hasName(entry, name))),
+    names: names.filter((name) => !ownNames.has(name.toLowerCase())),
   }));
-  const known = [{ address: '127.0.0.1', names: ['localhost'] }, ...own, ...lacking];
-  const lines = [...known, ...unknownNfsClients(layout, configuration, known)]
+  const localhost = { address: '127.0.0.1', names: ['localhost'] };
+  const addedNames = namesIn([localhost, ...lacking]);
+  const isKnown = (name: string): boolean => ownNames.has(name) || addedNames.has(name);
+  const lines = [localhost, ...own, ...lacking, ...unknownNfsClients(layout, configuration, isKnown)]
     .filter(({ names }) => names.length > 0)
     .map(({ address, names }) => `${address} ${names.join(' ')}\n`);
   return [...new Set(lines)].join('');
+}
+
+function namesIn(entries: readonly Entry[]): Set<string> {
+  const found = new Set<string>();
+  for (const { names } of entries) for (const name of names) found.add(name.toLowerCase());
+  return found;
 }
 
 function neededEntries({ networks, services }: Layout, clients: readonly Client[]): Entry[] {
@@ -64,9 +78,13 @@ function neededEntries({ networks, services }: Layout, clients: readonly Client[
 }
 
 /** Removes the names of the twin's machines from a line whose address that machine does not have. */
-function withoutConflicts(layout: Layout, entry: HostEntry, needed: readonly Entry[]): Entry {
+function withoutConflicts(
+  layout: Layout,
+  entry: HostEntry,
+  addressInTwin: ReadonlyMap<string, string>,
+): Entry {
   const names = entry.names.filter((name) => {
-    const inTwin = needed.find((each) => hasName(each, name))?.address;
+    const inTwin = addressInTwin.get(name.toLowerCase());
     if (inTwin === undefined || addressesBeside(layout, inTwin).includes(entry.address)) return true;
     layout.addCaveat(
       entry.at,
@@ -94,15 +112,16 @@ function addressesBeside({ servers, networks }: Layout, address: string): string
 function unknownNfsClients(
   { addCaveat }: Layout,
   configuration: Configuration,
-  known: readonly Entry[],
+  isKnown: (lowerCaseName: string) => boolean,
 ): Entry[] {
-  const added: Entry[] = [];
+  const added = new Map<string, Entry>();
   for (const { clients: name, at } of exportsOf(configuration)) {
     const isHostName = /^\w[\w.-]*$/.test(name) && isIP(name) === 0;
-    if (!isHostName || [...known, ...added].some((entry) => hasName(entry, name))) continue;
+    const key = name.toLowerCase();
+    if (!isHostName || isKnown(key) || added.has(key)) continue;
     addCaveat(at, `Your files have no address for ${name}, and the twin has no DNS, so it makes one up.`);
-    const address = nthAddress(absentHosts.address, absentHosts.prefix, added.length + 1);
-    added.push({ address, names: [name] });
+    const address = nthAddress(absentHosts.address, absentHosts.prefix, added.size + 1);
+    added.set(key, { address, names: [name] });
   }
-  return added;
+  return [...added.values()];
 }

@@ -3,11 +3,12 @@ import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import { quorumDeviceOf } from '../../lab/own-cluster/fencing.ts';
 import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
 import { wordsOf } from '../../lab/own-cluster/formats/heartbeat.ts';
+import { hostEntriesOf } from '../../lab/own-cluster/formats/hosts.ts';
 import { corosyncOf } from '../../lab/own-cluster/nodes.ts';
 import { resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';
 import type { Option } from '../../lab/own-cluster/source.ts';
 import { hasSharedData, hasStorageHelper, helpersOf, keepsNoData, type Helper } from './helpers.ts';
-import { hostEntriesOf, resolved } from './hosts-file.ts';
+import { resolved } from './hosts-file.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { commonPrefix, takeAddress } from './ipv4.ts';
 import { networkHints, type Hint } from './network-hints.ts';
@@ -73,7 +74,10 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
   const hosts = new Map<string, string>();
   const ofOtherHosts = addressesOfOtherHosts(input);
   const take = (base: string, prefix: number): string => {
-    const address = takeAddress(base, prefix, new Set([...taken, ...ofOtherHosts]));
+    // The address is taken from the 256 around `base`.
+    const start = base.replace(/\d+$/, '');
+    const isNear = (other: string): boolean => other.startsWith(start);
+    const address = takeAddress(base, prefix, new Set([...taken, ...ofOtherHosts.filter(isNear)]));
     if (address === undefined)
       throw new NoTwinError(
         input.mainFile,

@@ -19,6 +19,9 @@ import { autoFailbackSetting, timeSettings } from '../parts/heartbeat/settings.t
 import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 import { defaultTokenMs, quorumDeviceDefaults } from '../../lab/software/corosync/timers.ts';
 import { bootSetting, powerSwitchSettings, secondsUntilFenced } from './fencing/settings.ts';
+import { distinctBy } from '../../lab/util/distinct-by.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
+import { memoised } from '../../lab/util/memoised.ts';
 
 /** A value in the user's files that is exposed as a setting, so that --set and lab sweep can change it. */
 export interface Tunable {
@@ -37,7 +40,7 @@ export const plainValueSchema = z.coerce
 export const untunableOptions =
   /^(?:ip|nic|cidr_netmask|device|directory|fstype|drbd_resource|clientspec|fsid|path|lun|\w*iqn|implementation|host_list|pcmk_host_\w+|datadir|pgdata|pgport|nfsd_args|volgrpname|vgname|promotable|dc-version|cluster-(?:name|infrastructure)|last-lrm-refresh|have-watchdog|devices|sbd_device)$/;
 
-export function tunablesOf(configuration: Configuration): Tunable[] {
+export const tunablesOf = memoised((configuration: Configuration): Tunable[] => {
   const readersByManager = {
     heartbeat: [heartbeatTunables, heartbeatFencingTunables],
     keepalived: [keepalivedTunables],
@@ -49,8 +52,8 @@ export function tunablesOf(configuration: Configuration): Tunable[] {
     ...(resourcesOf(configuration, 'nfs', 'export').length > 0 ? nfsTunables(configuration) : []),
     ...drbdTunables(configuration),
   ];
-  return all.filter(({ setting }, n) => all.findIndex((each) => each.setting.name === setting.name) === n);
-}
+  return distinctBy(all, ({ setting }) => setting.name);
+});
 
 /**
  * Returns the setting `asWritten`, if any values differ between servers or resources. It lists those
@@ -271,7 +274,7 @@ function drbdTunables({ drbd }: Configuration): Tunable[] {
       ),
     )
     .filter(({ name }) => !['meta-disk', 'usage-count', 'size'].includes(name));
-  return written.flatMap(({ name }) =>
-    tunableIfSet(`drbd.${name}`, 'An option of DRBD.', ...written.filter((each) => each.name === name)),
+  return [...groupBy(written, ({ name }) => name)].flatMap(([name, same]) =>
+    tunableIfSet(`drbd.${name}`, 'An option of DRBD.', ...same),
   );
 }

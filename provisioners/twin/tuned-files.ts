@@ -11,6 +11,8 @@ import {
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { SettingLine, Statement } from '../../lab/results/cluster/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
+import { memoised } from '../../lab/util/memoised.ts';
 import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
 import { hasSeveralValues, tunablesOf, type Tunable } from './tunables.ts';
 
@@ -123,11 +125,13 @@ function addedToKeepalived(text: string, [name, value]: [string, string]): strin
 
 /** Returns the last line in the user's files that sets each setting. */
 export function settingLines(configuration: Configuration): Record<string, SettingLine> {
+  const byFile = groupBy(configuration.sources, ({ file }) => file);
+  const textLinesOf = memoised(({ text }: Source) => text.split('\n'));
   return Object.fromEntries(
     tunablesOf(configuration).flatMap(({ setting, written }) =>
       written.slice(-1).flatMap((option) => {
-        const line = configuration.sources
-          .map(({ file, text }) => (file === option.at.file ? text.split('\n')[option.at.line - 1] : ''))
+        const line = (byFile.get(option.at.file) ?? [])
+          .map((source) => textLinesOf(source)[option.at.line - 1])
           .find(Boolean);
         const parts = splitLine(line?.trim() ?? '', option);
         return parts === undefined ? [] : [[setting.name, { ...option.at, ...parts }] as const];
@@ -147,6 +151,7 @@ const citable = [
 /** Returns the lines that a report may cite as the reason for what a cluster did. */
 export function citableLines(configurations: readonly Configuration[]): Statement[] {
   return [...new Set(configurations.flatMap(({ sources }) => sources))]
+    .filter(({ kind }) => kind !== 'hosts')
     .flatMap((source) => statementsOf(source))
     .filter(({ text }) => citable.some((pattern) => pattern.test(text)))
     .slice(0, 500)

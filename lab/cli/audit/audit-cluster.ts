@@ -7,6 +7,7 @@ import { finding, keepsFromStarting, type AuditFinding } from '../../own-cluster
 import { takenOnTrust } from '../../own-cluster/audit/trust.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { asSentence } from '../../util/text/sentence.ts';
+import { checkpoint } from '../../util/time/checkpoint.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { LabConfig } from '../labs/config.ts';
 import type { PlanRequest } from '../labs/request.ts';
@@ -22,6 +23,7 @@ export interface AuditRequest {
   builtIn?: PlanRequest | undefined;
   /** The words that follow `--stack` in suggested commands. */
   stackArguments: readonly string[];
+  signal?: AbortSignal;
 }
 
 export interface AuditResult {
@@ -37,11 +39,14 @@ export interface AuditResult {
  * accepts.
  */
 export async function auditCluster(opened: OpenedCluster, request: AuditRequest): Promise<AuditResult> {
-  const { path, cwd, builtIn, stackArguments } = request;
+  const { path, cwd, builtIn, stackArguments, signal } = request;
+  await checkpoint(signal);
   const answers = await askAboutConfigurations(opened.cluster, opened.tools);
   const { subject, twinNotes } =
-    builtIn === undefined ? await planTwin(opened, path, cwd) : { subject: builtIn, twinNotes: [] };
+    builtIn === undefined ? await planTwin(opened, request) : { subject: builtIn, twinNotes: [] };
+  await checkpoint(signal);
   const found = audit(opened.cluster, answers);
+  await checkpoint(signal);
   const canStart = !found.some(keepsFromStarting);
 
   const commandFor = (scenario: string | undefined): string | undefined => {
@@ -75,11 +80,11 @@ function acceptancesOf({ accept = [], lineNumberOf }: LabConfig) {
  */
 async function planTwin(
   opened: OpenedCluster,
-  path: string,
-  cwd: string,
+  { path, cwd, signal }: AuditRequest,
 ): Promise<{ subject?: PlanRequest; twinNotes: AuditFinding[] }> {
   try {
     const stack = await twinFrom(opened, path, cwd);
+    await checkpoint(signal);
     const settings = resolveSettings({ ...stack, validate: () => [] }, 'current', {});
     const twinNotes = (stack.twin?.(settings).standIns ?? []).map((each) =>
       finding('stand-in', 'note', each, {

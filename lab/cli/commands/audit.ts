@@ -52,14 +52,14 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         throw new UsageError('lab audit takes --set only for a built-in stack', 'change a copy of the files');
       const builtIn = isBuiltIn ? await planRequest(context, { stack: given, set }) : undefined;
       const opened = await openCluster(
-        builtIn === undefined ? await collect(path) : filesOfStack(builtIn),
+        builtIn === undefined ? await collect(path, context.signal) : filesOfStack(builtIn),
         context,
       );
       const stackArguments = [
         isBuiltIn || given.includes('/') ? given : `./${given}`,
         ...set.flatMap((each) => ['--set', each]),
       ];
-      const request = { path, cwd: context.cwd, builtIn, stackArguments };
+      const request = { path, cwd: context.cwd, builtIn, stackArguments, signal: context.signal };
       const { findings, answers, firstRun } = await auditCluster(opened, request);
       const locate = locator(path, context.cwd);
       const [first = {}] = answers;

@@ -18,7 +18,7 @@ import { ensureTrusted } from './trusted-file.ts';
 
 /** Returns the twin of the cluster in a folder or an archive. */
 export async function loadTwin(path: string, context: CliContext): Promise<Stack> {
-  return await twinFrom(await openCluster(await collect(path), context), path, context.cwd);
+  return await twinFrom(await openCluster(await collect(path, context.signal), context), path, context.cwd);
 }
 
 /**

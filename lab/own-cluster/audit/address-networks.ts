@@ -1,10 +1,11 @@
 import { BlockList, isIP, isIPv4 } from 'node:net';
 import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { wordsOf } from '../formats/heartbeat.ts';
+import { hostEntriesOf } from '../formats/hosts.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
-import { clusterMembersOf, corosyncOf, isSameNode, nodeLists } from '../nodes.ts';
+import { clusterMembersOf, corosyncOf, nodeLists, shortName } from '../nodes.ts';
 import { managerOf, resourcesOf } from '../resources.ts';
-import { sourcesOf, statementsOf, valueOf, type Line } from '../source.ts';
+import { valueOf, type Line } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
 
 /**
@@ -36,12 +37,12 @@ function serverAddressesOf(configuration: Configuration): string[] {
     ...nodes.flatMap(({ name, addresses }) => [name, ...addresses]),
     ...[...ofCorosync, ...wordsOf(configuration.haCf, 'ucast')].map(({ value }) => value),
   ]);
-  const names = [...written].filter((each) => isIP(each) === 0);
-  const inHostsFile = sourcesOf(configuration, 'hosts')
-    .flatMap((source) => statementsOf(source))
-    .map(({ text }) => text.split(/\s+/))
-    .filter(([, ...aliases]) => aliases.some((alias) => names.some((name) => isSameNode(alias, name))))
-    .map(([address = '']) => address);
+  const known = new Set([...written].filter((each) => isIP(each) === 0).map(shortName));
+  // A name on an additional network often has a suffix, such as alpha-ring0.
+  const isOfServer = (name: string): boolean => known.has(name) || known.has(name.replace(/-[^-]*$/, ''));
+  const inHostsFile = hostEntriesOf(configuration)
+    .filter(({ names }) => names.map(shortName).some(isOfServer))
+    .map(({ address }) => address);
   return [...written, ...inHostsFile].filter(
     (each) => isIP(each) !== 0 && !hasPlaceholder(each) && !/^(?:127\.|::1$)/.test(each),
   );

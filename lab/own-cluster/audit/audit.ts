@@ -60,13 +60,16 @@ const rules: readonly Rule[] = [
  *   rules find nothing
  */
 export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): AuditFinding[] {
-  const seen = new Map<string, AuditFinding[]>();
+  const seen = new Map<string, { files: Set<string>; messages: Set<string> }>();
   const isNew = (each: AuditFinding): boolean => {
     const key = [each.id, sharedName(cluster.configurations, each.file), each.line, each.remedy].join('\n');
-    const similar = seen.get(key) ?? [];
-    seen.set(key, [...similar, each]);
-    const isOtherServersCopy = similar.some(({ file }) => file !== each.file);
-    return !isOtherServersCopy && similar.every(({ message }) => message !== each.message);
+    const similar = seen.get(key) ?? { files: new Set(), messages: new Set() };
+    seen.set(key, similar);
+    similar.files.add(each.file);
+    const isRepeated = similar.messages.has(each.message);
+    similar.messages.add(each.message);
+    const isOtherServersCopy = similar.files.size > 1;
+    return !isOtherServersCopy && !isRepeated;
   };
   const ofElection = auditElection(cluster).findings;
   return [

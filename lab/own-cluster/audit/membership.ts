@@ -5,6 +5,7 @@ import type { Host } from '../formats/drbd.ts';
 import { corosyncNodes, membersOn, isSameNode, clusterMembersOf, shortName } from '../nodes.ts';
 import { optionOf, placeText, firstLineOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
+import { distinctBy } from '../../util/distinct-by.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
 const sameNamesRemedy = 'Use the names that uname -n prints, in all files.';
@@ -70,7 +71,8 @@ function replicasOutsideCluster(configuration: Configuration): AuditFinding[] {
   const members = clusterMembersOf(configuration);
   if (members.length === 0) return [];
   const drbdHosts = drbdHostsOf(configuration);
-  const isMember = (host: Host): boolean => membersOn(members, host, drbdHosts).length > 0;
+  const namedHosts = distinctBy(drbdHosts, ({ name }) => name);
+  const isMember = (host: Host): boolean => membersOn(members, host, namedHosts).length > 0;
   // Corosync's node names may differ from the host names, so this is serious only if the cluster is known to
   // use host names.
   const nodesUseHostNames = haCf !== undefined || drbdHosts.some(isMember);
@@ -125,7 +127,7 @@ function matchesInDrbd9(name: string, hostName: string): boolean {
 export const ignoredFile: Rule = ({ haCf, haresources, cib, drbd, sources }) => {
   const crm = startsPacemaker(haCf) ? optionOf(haCf, 'crm', 'pacemaker') : undefined;
   const why = crm === undefined ? cib?.source.file : `${crm.name} ${crm.value}, ${placeText(crm.at)}`;
-  const included = [...(drbd?.files.values() ?? [])];
+  const included = new Set(drbd?.files.values());
   return [
     ...(why === undefined ? [] : (haresources ?? []).slice(0, 1)).map(({ at }) =>
       finding('ignored-file', cib === undefined ? 'serious' : 'warning', at, {
@@ -135,7 +137,7 @@ export const ignoredFile: Rule = ({ haCf, haresources, cib, drbd, sources }) => 
       }),
     ),
     ...sources
-      .filter((source) => source.kind === 'drbd' && !included.includes(source))
+      .filter((source) => source.kind === 'drbd' && !included.has(source))
       .map(({ file }) =>
         finding('ignored-file', 'warning', firstLineOf(file), {
           message: 'drbd.conf does not include this file.',

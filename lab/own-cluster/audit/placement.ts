@@ -21,7 +21,12 @@ import {
   managesStorage,
 } from './data/keeps-data.ts';
 import { storageNeedsOf } from './data/needs.ts';
+import { memoised } from '../../util/memoised.ts';
 import { groupBy } from '../../util/group-by.ts';
+
+const startInOrder = memoised((configuration: Configuration) =>
+  activationsIn(configuration, startWithoutPacemaker(configuration)),
+);
 
 /**
  * Returns the ways in which the whole cluster may start. Each lists which resource starts on which node, and
@@ -30,7 +35,7 @@ import { groupBy } from '../../util/group-by.ts';
 export function possibleStarts(configuration: Configuration, { simulations }: Answers): Activation[][] {
   const { byNode = [], startsWithDisksOnDifferentNodes = [] } = simulations ?? {};
   return configuration.cib === undefined
-    ? [activationsIn(configuration, startWithoutPacemaker(configuration))]
+    ? [startInOrder(configuration)]
     : [...byNode.map(({ start }) => start), ...startsWithDisksOnDifferentNodes];
 }
 

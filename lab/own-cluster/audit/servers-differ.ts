@@ -3,6 +3,7 @@ import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import { isWitness } from '../nodes.ts';
 import { placeText, statementsOf, type Line, type Source } from '../source.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
 const mustMatch = ({ kind }: Source): boolean =>
@@ -59,13 +60,14 @@ export function serversDiffer({ configurations: [first, ...otherServers] }: OwnC
         }),
       );
   };
+  const firstByName = groupBy(first.sources, ({ file }) => basename(file));
   return otherServers
     .flatMap(({ sources }) => sources)
     .filter(mustMatch)
     .flatMap((source) => {
       // Several DRBD files can have the same base name, so prefer the one with the same path on the server.
       const name = sharedName(otherServers, source.file);
-      const copies = first.sources.filter(({ file }) => basename(file) === basename(source.file));
+      const copies = firstByName.get(basename(source.file)) ?? [];
       const other = copies.find(({ file }) => sharedName([first], file) === name) ?? copies[0];
       return other === undefined ? [] : [...onlyIn(source, other), ...onlyIn(other, source)].slice(0, 1);
     });
@@ -86,8 +88,9 @@ export function missingCopies(cluster: OwnCluster): AuditFinding[] {
     const own = all.filter((source) => (ownerOf(source) ?? server) === server);
     if (isWitness(server, cluster)) return [];
     const known = new Set(own.flatMap(comparableLines).map(({ text }) => text));
+    const ownNames = new Set(own.map(({ file }) => basename(file)));
     return all
-      .filter((source) => !own.some(({ file }) => basename(file) === basename(source.file)))
+      .filter((source) => !ownNames.has(basename(source.file)))
       .flatMap((source) => comparableLines(source).find(({ text }) => !known.has(text)) ?? [])
       .map(({ at }) =>
         finding('servers-differ', 'warning', at, {

@@ -21,6 +21,7 @@ import { deviceOf } from './data/devices.ts';
 import { drbdOptionLists } from './replication.ts';
 import type { Configuration, Resource } from '../cluster.ts';
 import type { Answers } from './ask/answers.ts';
+import { memoised } from '../../util/memoised.ts';
 
 export const clusterFileSystems = ['gfs', 'gfs2', 'ocfs2'];
 
@@ -70,7 +71,7 @@ export function unpromotedUsers(
   });
 }
 
-export function neverPromoted(configuration: Configuration): AuditFinding[] {
+export const neverPromoted = memoised((configuration: Configuration): AuditFinding[] => {
   const disks = resourcesOf(configuration, 'drbd');
   const versions = possibleDrbdVersions(configuration);
   // A cluster with heartbeat is assumed to run DRBD 8.
@@ -101,7 +102,7 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
       }),
     ),
   ];
-}
+});
 
 export const withoutNotify: Rule = (configuration) =>
   resourcesOf(configuration, 'drbd')

@@ -5,6 +5,7 @@ import { clusterMembersOf } from '../nodes.ts';
 import { isInNoClone, kindOf, managerOf, movingWith, resourcesOf, scriptedBy } from '../resources.ts';
 import { firstLineOf, optionOf, type Line } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
+import { distinctBy } from '../../util/distinct-by.ts';
 import { listed } from '../../util/text/counted.ts';
 import { servicesOf } from './ask/answers.ts';
 import { chainsOf, mountPointOf, type Chain } from './data/chain.ts';
@@ -24,15 +25,13 @@ export function takenOnTrust(cluster: OwnCluster): AuditFinding[] {
     ...aboutKeepalived(configuration),
     ...aboutFiles(cluster),
   ];
-  return all
-    .filter(({ text }, n) => all.findIndex((each) => each.text === text) === n)
-    .map(({ text, at }) =>
-      finding('taken-on-trust', 'note', at, {
-        message: text,
-        consequence: 'The files cannot show this, and the result of the audit depends on it.',
-        remedy: 'Check it on the servers.',
-      }),
-    );
+  return distinctBy(all, ({ text }) => text).map(({ text, at }) =>
+    finding('taken-on-trust', 'note', at, {
+      message: text,
+      consequence: 'The files cannot show this, and the result of the audit depends on it.',
+      remedy: 'Check it on the servers.',
+    }),
+  );
 }
 
 const idsOf = (resources: readonly Resource[]): string => listed(resources.map(({ id }) => id));

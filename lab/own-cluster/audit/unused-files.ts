@@ -2,10 +2,11 @@ import { basename } from 'node:path/posix';
 import type { Configuration, OwnCluster } from '../cluster.ts';
 import { isNeverConfiguration } from '../input/file-kinds.ts';
 import { exportsOf, managerOf, resourcesOf } from '../resources.ts';
-import { firstLineOf, wordPattern, type Source } from '../source.ts';
+import { firstLineOf, type Source } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { managesStorage } from './data/keeps-data.ts';
+import { memoised } from '../../util/memoised.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
 interface UnusedFile {
@@ -82,12 +83,28 @@ function whyIdle(configuration: Configuration, source: Source): string | undefin
 /** Matches the files that take effect through their folder, or that the twin copies in any case. */
 const activeFolders = /(?:^|\/)(?:usr\/local|etc\/tgt|[^/]+\.service\.d)\//;
 
-function isCalled({ sources, keepalived }: Configuration, script: Source): boolean {
-  const isIncluded = keepalived?.lines.some(({ at }) => at.file === script.file) === true;
-  const name = basename(script.file, '.service');
-  const pattern = new RegExp(`${wordPattern(name)}|${wordPattern(`${name}.service`)}`);
-  const isNamed = sources.some(
-    (other) => other !== script && other.kind !== 'versions' && pattern.test(other.text),
+/** For each word in the files, up to two of the files that have it. */
+const sourcesByWord = memoised(({ sources }: Configuration): ReadonlyMap<string, Source[]> => {
+  const found = new Map<string, Source[]>();
+  for (const source of sources.filter(({ kind }) => kind !== 'versions' && kind !== 'hosts'))
+    for (const word of new Set(source.text.match(/[\w.-]+/g))) {
+      const earlier = found.get(word) ?? [];
+      if (earlier.length < 2) found.set(word, [...earlier, source]);
+    }
+  return found;
+});
+
+const filesOfKeepalived = memoised(
+  ({ keepalived }: Configuration) => new Set(keepalived?.lines.map(({ at }) => at.file)),
+);
+
+function isCalled(configuration: Configuration, script: Source): boolean {
+  // Of a name such as app@.service, the part before the first other character counts.
+  const [name = ''] = /[\w.-]+/.exec(basename(script.file, '.service')) ?? [];
+  const isNamed = [name, `${name}.service`].some((word) =>
+    sourcesByWord(configuration)
+      .get(word)
+      ?.some((other) => other !== script),
   );
-  return isIncluded || isNamed || activeFolders.test(script.file);
+  return isNamed || filesOfKeepalived(configuration).has(script.file) || activeFolders.test(script.file);
 }

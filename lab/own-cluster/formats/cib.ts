@@ -21,8 +21,7 @@ import { cibPlaces, type CibPlaces } from './cib-places.ts';
 import type { Corosync } from './corosync.ts';
 import { corosyncAfter, type PcsCommand } from './pcs-corosync.ts';
 import { readPcsScript } from './pcs.ts';
-import { count } from '../../util/text/counted.ts';
-import { UsageError } from '../../util/errors.ts';
+import { ensureWithinLimit } from '../limits.ts';
 import { crmshCommands } from './crmsh.ts';
 import { readPcsConfig } from './pcs-config.ts';
 
@@ -78,22 +77,21 @@ const missingObject = /\bdo(?:es)? not exist|unable to find|\bnot found|is not a
 const needsUnreadPart =
   'lab leaves this command out, because it refers to something that may be in a part that lab did not read';
 
-/** With more resources, pcs and the scheduler would take minutes. */
-const maxResources = 250;
-
 /**
  * Reads XML with cibadmin, text with crmsh, and scripts with pcs. All sources must be of the same kind, and
  * are read as one text.
  * @param report collects the commands that were left out
+ * @param otherNodeCount the number of nodes in the files of Corosync or heartbeat
  */
 export async function readCib(
   sources: readonly [Source, ...Source[]],
   tools: Tools,
   report: { unread: UnreadableError[]; unchecked: Line[] },
+  otherNodeCount: number,
 ): Promise<Cib> {
   const input = inputOf(sources);
   const { source, scripts, places } = input;
-  ensureNotTooLarge(input);
+  ensureNotTooLarge(input, otherNodeCount);
   const { configuration, verified, properties, refused } = await parse(input, tools);
   const skipped = skippedIn(input);
   const isInSources = ({ at }: Line): boolean => sources.some(({ file }) => file === at.file);
@@ -155,15 +153,25 @@ function inputOf(sources: readonly [Source, ...Source[]]): Input {
   return { source, sources, lines, places, scripts, pcsConfig };
 }
 
-function ensureNotTooLarge({ source, lines, pcsConfig }: Input): void {
+/** @param otherNodeCount the number of nodes in the files of Corosync or heartbeat */
+function ensureNotTooLarge({ source, lines, scripts, pcsConfig }: Input, otherNodeCount: number): void {
   const statements = pcsConfig?.xml ?? lines.map((line) => line.text).join('\n');
-  const size =
-    statements.match(/<primitive\b|^\s*primitive\s|\b(?:resource|stonith) create\b/gm)?.length ?? 0;
-  if (size > maxResources)
-    throw new UsageError(
-      `${source.file} has ${count(size)} resources; the limit is ${maxResources}`,
-      'audit a copy with fewer resources',
-    );
+  const countOf = (pattern: RegExp): number => statements.match(pattern)?.length ?? 0;
+  const resources = countOf(/<primitive\b|^[ \t]*primitive\s|\b(?:resource|stonith) create\b/gm);
+  const constraints = countOf(
+    /<rsc_(?:location|colocation|order)\b|^[ \t]*(?:location|coll?ocation|order)\s/gm,
+  );
+  const nodesOfSetups = scripts.map(({ setup }) => setup?.nodes.length ?? 0);
+  const nodes = Math.max(
+    otherNodeCount,
+    countOf(/<node\s(?![^>]*"remote")|^[ \t]*node\s/gm),
+    ...nodesOfSetups,
+  );
+  ensureWithinLimit(source.file, resources, 'resources');
+  ensureWithinLimit(source.file, constraints, 'constraints');
+  ensureWithinLimit(source.file, scripts.flatMap(({ commands }) => commands).length, 'pcs commands');
+  ensureWithinLimit('the cluster', nodes, 'nodes');
+  ensureWithinLimit('the cluster', resources * nodes, 'resources times nodes');
 }
 
 /** Lets the tool that owns the format read the input. @throws UnreadableError if it refuses all of it */

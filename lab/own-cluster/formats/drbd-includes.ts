@@ -1,4 +1,7 @@
 import { basename, dirname, relative, resolve } from 'node:path/posix';
+import { distinctBy } from '../../util/distinct-by.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { memoised } from '../../util/memoised.ts';
 import { bestFirst } from '../choose-sources.ts';
 import { linesOf, nameOf, uncommented, unreadable, type Line, type Source } from '../source.ts';
 
@@ -20,13 +23,17 @@ export interface DrbdFiles {
 export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
   const missing: Line[] = [];
   const files = new Map<string, Source>();
-  const ranked = bestFirst(sources);
-  const preferred = sources.filter((one) => one === ranked.find((each) => nameOf(each) === nameOf(one)));
+  const best = new Set(distinctBy(bestFirst(sources), nameOf));
+  const preferred = sources.filter((each) => best.has(each));
+  const followed = new Set<Source>();
+  const byName = groupBy(sources, nameOf);
   const root = preferred.find((each) => nameOf(each).toLowerCase() === 'drbd.conf');
-  const pathOnServer = ({ file, path }: Source): string =>
-    resolve('/etc', path ?? relative(dirname(`/${root?.file ?? ''}`), `/${file}`));
+  const pathOnServer = memoised(({ file, path }: Source): string =>
+    resolve('/etc', path ?? relative(dirname(`/${root?.file ?? ''}`), `/${file}`)),
+  );
   const follow = (source: Source, path: string, chain: readonly Source[]): Line[] => {
-    if ([...files.values()].includes(source)) return [];
+    if (followed.has(source)) return [];
+    followed.add(source);
     files.set(path, source);
     const includeChain = [...chain, source];
     return linesOf(source).flatMap(({ text, at }) =>
@@ -37,10 +44,11 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
           if (n % 2 === 0) return [{ text: part, at }];
           const pattern = resolve(dirname(path), part);
           // Of several files with one name, take those whose whole path matches, or else the preferred one.
-          const exact = sources.filter((each) => endsWith(pathOnServer(each), pattern));
-          const candidates = sources.filter((each) =>
-            (exact.map(nameOf).includes(nameOf(each)) ? exact : preferred).includes(each),
-          );
+          const wanted = endingOf(pattern);
+          const named = /[*?]/.test(basename(pattern)) ? sources : (byName.get(basename(pattern)) ?? []);
+          const exact = new Set(named.filter((each) => wanted.test(pathOnServer(each))));
+          const exactNames = new Set([...exact].map(nameOf));
+          const candidates = named.filter((each) => (exactNames.has(nameOf(each)) ? exact : best).has(each));
           const included = matching(pattern, candidates, files);
           // The standard folders are included even if they are empty.
           const mayBeEmpty = /(?:drbd|linstor)\.d\/\*\.(?:res|conf)$/.test(part);
@@ -52,7 +60,7 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
                 `include loop: ${[...includeChain, next].map(({ file }) => file).join(' -> ')}`,
                 'remove one of these includes',
               );
-            const folder = dirname(exact.includes(next) ? pathOnServer(next) : pattern);
+            const folder = dirname(exact.has(next) ? pathOnServer(next) : pattern);
             return follow(next, resolve(folder, nameOf(next)), includeChain);
           });
         }),
@@ -72,9 +80,13 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
  * its base name.
  */
 export function sharedName(servers: readonly { drbd: DrbdFiles | undefined }[], file: string): string {
-  const files = servers.flatMap(({ drbd }) => [...(drbd?.files ?? [])]);
-  return files.find(([, source]) => source.file === file)?.[0] ?? basename(file);
+  const paths = servers.map(({ drbd }) => drbd && pathByFile(drbd).get(file));
+  return paths.find((path) => path !== undefined) ?? basename(file);
 }
+
+const pathByFile = memoised(
+  ({ files }: DrbdFiles) => new Map([...files].toReversed().map(([path, { file }]) => [file, path])),
+);
 
 /**
  * Returns the files that match an include pattern. Falls back to the file name alone: users often flatten the
@@ -83,16 +95,20 @@ export function sharedName(servers: readonly { drbd: DrbdFiles | undefined }[], 
 function matching(pattern: string, sources: readonly Source[], read: DrbdFiles['files']): Source[] {
   // A folder with a wildcard would match any folder, so its parent must match too.
   const tail = /[^/*?]*(?:\/[^/]*[*?][^/]*)*\/[^/]*$/.exec(pattern)?.[0] ?? pattern;
-  const inFolder = sources.filter(({ file, path = file }) => endsWith(path, tail));
+  const inTail = endingOf(tail);
+  const inFolder = sources.filter(({ file, path = file }) => inTail.test(path));
   if (inFolder.length > 0) return inFolder;
+  const readElsewhere = new Set([...read].flatMap(([path, source]) => (inTail.test(path) ? [] : source)));
   const belongsElsewhere = (source: Source): boolean =>
     source.file.includes('etc/drbd.d/') ||
     (/[*?]/.test(pattern) && /\b(?:drbd|linstor)\.d\//.test(source.file)) ||
-    [...read].some(([path, each]) => each === source && !endsWith(path, tail));
-  return sources.filter((each) => endsWith(nameOf(each), basename(pattern)) && !belongsElsewhere(each));
+    readElsewhere.has(source);
+  const wanted = endingOf(basename(pattern));
+  return sources.filter((each) => wanted.test(nameOf(each)) && !belongsElsewhere(each));
 }
 
-function endsWith(path: string, glob: string): boolean {
+/** Returns a pattern for the paths that end with this glob. */
+function endingOf(glob: string): RegExp {
   const pattern = glob.replace(/[^\w-]/g, (each) => ({ '*': '[^/]*', '?': '[^/]' })[each] ?? `\\${each}`);
-  return new RegExp(`(?:^|/)${pattern}$`).test(path);
+  return new RegExp(`(?:^|/)${pattern}$`);
 }

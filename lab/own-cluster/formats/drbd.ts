@@ -9,6 +9,7 @@ import {
   type Place,
   type Source,
 } from '../source.ts';
+import { ensureWithinLimit } from '../limits.ts';
 import { Element, attribute, childrenOf, descendantsOf } from '../tools/element.ts';
 import type { Tools } from '../tools/sandbox.ts';
 import { translateTo84, withoutSyncer } from './drbd-dialects.ts';
@@ -68,6 +69,8 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   const joined = joinDrbdFiles(sources);
   const { lines } = joined;
   const start = firstLineOf(sources[0]?.file);
+  const sections = linesByResource(lines);
+  ensureWithinLimit('the cluster', sections.size, 'DRBD resources');
   const answer = await askDrbdadm(lines, tools);
   const is84 = answer['8.4'].config !== undefined;
   // drbdadm 9 refuses a `syncer` section, so move its options to other sections and ask again.
@@ -89,7 +92,8 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   }
   const translated = is84 ? answer['8.4'] : (await askDrbdadm(translateTo84(lines), tools))['8.4'];
   const fromFirstMatch = (pattern: string, among: Line[]): Line[] => {
-    const index = among.findIndex(({ text }) => new RegExp(pattern).test(text));
+    const wanted = new RegExp(pattern);
+    const index = among.findIndex(({ text }) => wanted.test(text));
     return among.slice(Math.max(0, index));
   };
   const placeOf = (name: string, among: Line[]): Place => {
@@ -105,7 +109,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   const common = optionsOf(childrenOf(config, 'common')[0], fromFirstMatch(wordPattern('common'), lines));
   const resources = childrenOf(config, 'resource').map((resource) => {
     const name = attribute(resource, 'name');
-    const section = fromFirstMatch(`resource\\s*"?${wordPattern(name)}`, lines);
+    const section = sections.get(name) ?? fromFirstMatch(`resource\\s*"?${wordPattern(name)}`, lines);
     // DRBD 9 prints the addresses under `connection`, and 8.4 under `host`.
     const peers = childrenOf(resource, 'connection').flatMap((each) => descendantsOf(each, 'host'));
     const addressOf = (host: Element): Element | undefined => {
@@ -130,6 +134,17 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     ...(is84 ? {} : { refusedBy84: answer['8.4'].refusal }),
     ...(translated.config === undefined ? { needs9: translated.refusal } : {}),
   };
+}
+
+/** Returns the lines from the start of each resource to that of the next. */
+function linesByResource(lines: readonly Line[]): Map<string, Line[]> {
+  const starts = lines.flatMap(({ text }, index) =>
+    [...text.matchAll(/(?<![\w-])resource[\s"]+([\w.-]+)/g)].map(([, name = '']) => ({ name, index })),
+  );
+  const sections = starts.map(
+    ({ name, index }, n) => [name, lines.slice(index, (starts[n + 1]?.index ?? lines.length) + 1)] as const,
+  );
+  return new Map(sections.toReversed());
 }
 
 /**

@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net';
 import type { Resource } from '../cluster.ts';
+import { ensureWithinLimit } from '../limits.ts';
 import {
   isOn,
   secondsOf,
@@ -56,10 +57,12 @@ const argumentNames = new Map([
 ]);
 
 export function readHaresources(source: Source): ResourceLine[] {
-  return statementsOf(source).map(({ text, at }) => {
+  const lines = statementsOf(source).map(({ text, at }) => {
     const [node = '', ...words] = text.split(/\s+/);
     return { node, at, resources: words.map((word) => resourceOf(word, at)) };
   });
+  ensureWithinLimit(source.file, lines.flatMap(({ resources }) => resources).length, 'resources');
+  return lines;
 }
 
 function resourceOf(word: string, at: Place): Resource {

@@ -8,6 +8,7 @@ import { withoutSecretsOfScript } from '../input/file-secrets.ts';
 import { isSecretName, secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
 import { quorumCommand, unreadOptionsOf, type PcsCommand } from './pcs-corosync.ts';
 import { readSetup, type PcsSetup } from './pcs-setup.ts';
+import { memoised } from '../../util/memoised.ts';
 
 /**
  * A shell script with pcs commands. lab never runs the script; it only extracts the arguments of those
@@ -40,7 +41,7 @@ const changesCorosync = /\b(?:quorum (?:device|update)|cluster (?:node|link|conf
 
 const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+|[@*])|`[^`]*`/g;
 
-export function readPcsScript(source: Source): PcsScript {
+export const readPcsScript = memoised((source: Source): PcsScript => {
   const { file } = source;
   const whole = scriptOf(source);
   const running = whole.commands.filter((each) => each.program === 'pcs' && actsOnCluster(each));
@@ -60,7 +61,7 @@ export function readPcsScript(source: Source): PcsScript {
   for (const command of masked.filter(changesCluster))
     addCommand(command, { file, line: command.line }, script);
   return script;
-}
+});
 
 /** Returns true for a command that may change corosync.conf, and that lab cannot apply. */
 function changesCorosyncUnseen(command: ShellCommand): boolean {

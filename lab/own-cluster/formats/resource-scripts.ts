@@ -5,6 +5,7 @@ import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { textsOf } from '../shell/command.ts';
 import { followWithHelpers } from '../shell/with-helpers.ts';
 import { firstLineOf, placeText, sourcesOf, statementsOf, type Line, type Source } from '../source.ts';
+import { distinctBy } from '../../util/distinct-by.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { startedBy, type Started } from './notify-scripts.ts';
@@ -65,10 +66,10 @@ function effectOf(
   const storage = started.filter(({ type }) => type === 'drbddisk' || type === 'Filesystem').map(resourceOf);
   return {
     file: script.file,
-    storage: [...groupBy(storage, ({ id }) => id).values()].map(([first]) => first),
+    storage: distinctBy(storage, ({ id }) => id),
     unchecked: [
       ...gaps.map((gap) => ({ ...gap, remedy: "Check the script with 'bash -n'." })),
-      ...[...groupBy(unchecked, ({ at }) => placeText(at)).values()].map(([first]) => first),
+      ...distinctBy(unchecked, ({ at }) => placeText(at)),
       ...[...otherLanguage].flatMap(unreadScript),
     ],
   };

@@ -9,7 +9,9 @@ import { firstLineOf, unreadable, type Line, type Source, type UnreadableError }
 import { byServer } from '../choose-sources.ts';
 import { linesInOtherEncoding } from './other-encoding.ts';
 import { compareSecrets, type ComparedSecret } from './compare-secrets.ts';
-import { entriesOf } from './entries.ts';
+import { ensureWithinLimit } from '../limits.ts';
+import { checkpoint } from '../../util/time/checkpoint.ts';
+import { entriesOf, hasMoreFilesThan } from './entries.ts';
 import {
   isCandidate,
   isNeverConfiguration,
@@ -54,8 +56,9 @@ export const collectHint = "'lab collect <host>...' copies the files from the se
  * Reads the files of a cluster from a folder, an archive or a single file.
  * @throws UsageError if there are no configuration files, or too many files
  */
-export async function collect(path: string): Promise<Collected> {
-  const { texts, links } = await readTexts(path);
+export async function collect(path: string, signal?: AbortSignal): Promise<Collected> {
+  const { texts, links } = await readTexts(path, signal);
+  for (const [file, text = ''] of texts) ensureFewLines(file, text);
   const folder: Folder = {
     texts,
     links,
@@ -72,7 +75,10 @@ export async function collect(path: string): Promise<Collected> {
   // corosync.conf.
   const isReadThroughLink = (file: string): boolean =>
     linkTargets.has(file) && kindByPath(file) === undefined;
-  for (const file of texts.keys()) if (!isReadThroughLink(file)) addFile(file, folder, collected);
+  for (const file of texts.keys()) {
+    if (!isReadThroughLink(file)) addFile(file, folder, collected);
+    await checkpoint(signal);
+  }
 
   const scripts = folder.isReport ? undefined : followSetupScripts(texts, collected.sources);
   const hasConfiguration = collected.sources.some(
@@ -90,6 +96,13 @@ export async function collect(path: string): Promise<Collected> {
     ...(scripts?.unchecked ?? []),
   ];
   return { ...collected, ...scripts, unchecked, secrets: comparedSecrets(collected.sources, texts) };
+}
+
+/** A CIB has many lines of status that lab does not read, and keepalived.conf has a limit of its own. */
+function ensureFewLines(file: string, text: string): void {
+  const kind = kindOf(file, text) ?? '';
+  if (clusterKinds.includes(kind) && kind !== 'cib' && kind !== 'keepalived')
+    ensureWithinLimit(file, text.trimEnd().split('\n').length, 'lines');
 }
 
 type Texts = Awaited<ReturnType<typeof readTexts>>;
@@ -227,11 +240,18 @@ function othersInWords({ others }: Pick<Collected, 'others'>): string[] {
 /** Reads the texts and symbolic links below a path. The text of a file that was not opened is undefined. */
 async function readTexts(
   path: string,
+  signal: AbortSignal | undefined,
 ): Promise<{ texts: Map<string, string | undefined>; links: Map<string, string> }> {
   const texts = new Map<string, string | undefined>();
   const links = new Map<string, string>();
   let totalBytes = 0;
+  const tooMuch = new UsageError(
+    `${path} has more than ${count(limits.files)} files or ${limits.totalMib} MiB of text`,
+    collectHint,
+  );
+  if (await hasMoreFilesThan(path, limits.files)) throw tooMuch;
   for await (const { file, bytes, link, read } of entriesOf(path)) {
+    signal?.throwIfAborted();
     const isLarge = bytes > limits.fileMib * mib;
     if (isLarge && kindByPath(file) !== undefined)
       throw new UsageError(
@@ -240,11 +260,7 @@ async function readTexts(
       );
     const content = isCandidate(file) && !isLarge ? await read?.() : undefined;
     totalBytes += content?.length ?? 0;
-    if (texts.size >= limits.files || totalBytes > limits.totalMib * mib)
-      throw new UsageError(
-        `${path} has more than ${count(limits.files)} files or ${limits.totalMib} MiB of text`,
-        collectHint,
-      );
+    if (texts.size >= limits.files || totalBytes > limits.totalMib * mib) throw tooMuch;
     texts.set(file, content === undefined ? undefined : decoded(content));
     if (link !== undefined) links.set(file, link);
   }

@@ -33,6 +33,19 @@ export async function* entriesOf(path: string): AsyncGenerator<Entry> {
   else yield await fileEntry(path, basename(path));
 }
 
+/** Counts the files in a folder without opening any. Returns false for any other path. */
+export async function hasMoreFilesThan(path: string, limit: number): Promise<boolean> {
+  const folders = [path];
+  let found = 0;
+  for (const folder of folders) {
+    const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
+    for (const entry of entries.filter(({ name }) => !ignoredFolders.includes(name)))
+      if (entry.isDirectory()) folders.push(join(folder, entry.name));
+      else if (++found > limit) return true;
+  }
+  return false;
+}
+
 async function* inFolder(root: string, subfolder: string): AsyncGenerator<Entry> {
   const entries = await readdir(join(root, subfolder), { withFileTypes: true }).catch(throwUnreadable);
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {

@@ -1,4 +1,5 @@
 import { basename } from 'node:path/posix';
+import { groupBy } from '../../util/group-by.ts';
 import { changesCluster } from '../shell/cluster-commands.ts';
 import { argumentsOf, textsOf, type ShellCommand } from '../shell/command.ts';
 import { scriptOf, uncertainChanges } from '../shell/left-out.ts';
@@ -44,10 +45,11 @@ export function followSetupScripts(
   sources: readonly Source[],
 ): { sources: Source[]; unchecked: Line[] } {
   const suppliedNames = new Set([...texts.keys()].map((file) => basename(file)));
+  const sourcesByFile = groupBy(sources, ({ file }) => file);
   const scripts: SetupScript[] = [];
   const unchecked: Line[] = [];
   for (const [file, text = ''] of texts) {
-    const own = sources.filter((each) => each.file === file);
+    const own = sourcesByFile.get(file) ?? [];
     const isRead = own.some(({ kind, path }) => kind === 'pcs' || path !== undefined);
     if (own.some(({ kind }) => kind === 'verbatim') || text.includes('\0')) continue;
     if (own.length > 0 && isTaskFile(file, text)) {
@@ -56,13 +58,14 @@ export function followSetupScripts(
     } else if (isRead || looksLikeScript(file, text) || (own.length > 0 && /^\s*(?:sudo )?crm /m.test(text)))
       scripts.push({ file, commands: scriptOf({ text }).commands, sources: own });
   }
+  const changing = changingFunctionsOf(scripts);
   for (const script of scripts)
-    unchecked.push(...ownGapsOf(script, suppliedNames), ...callsOfOtherFunctions(script, scripts));
+    unchecked.push(...ownGapsOf(script, suppliedNames), ...callsOfOtherFunctions(script, changing));
   const uncertain = uncertainlyRun(scripts);
   for (const { at, file } of uncertain) unchecked.push({ text: `${file} may or may not run`, at });
-  const mayNotRun = ({ file }: Source): boolean => uncertain.some((each) => each.file === file);
+  const uncertainFiles = new Set(uncertain.map(({ file }) => file));
   return {
-    sources: sources.map((each) => (mayNotRun(each) ? { ...each, mayNotRun: true } : each)),
+    sources: sources.map((each) => (uncertainFiles.has(each.file) ? { ...each, mayNotRun: true } : each)),
     unchecked,
   };
 }
@@ -112,14 +115,26 @@ function scriptRunBy(command: ShellCommand): string {
   return basename(fileCallOf(command)?.path.text ?? '');
 }
 
+/** For the name of a function, the scripts that define it. */
+type FunctionFiles = ReadonlyMap<string, { file: string }[]>;
+
+/** Returns the functions that change the configuration, and that their own script does not call. */
+function changingFunctionsOf(scripts: readonly SetupScript[]): FunctionFiles {
+  const definitions = scripts.flatMap(({ file, commands }) =>
+    commands.flatMap((each) => {
+      const { uncalledFunction: name, input } = each;
+      return name !== undefined && (changesCluster(each) || input?.isHereDocument) ? { name, file } : [];
+    }),
+  );
+  return groupBy(definitions, ({ name }) => name);
+}
+
 /** Finds calls of functions that another script defines, and that change the configuration. */
-function callsOfOtherFunctions({ file, commands }: SetupScript, scripts: readonly SetupScript[]): Line[] {
-  const changing = scripts
-    .filter((other) => other.file !== file)
-    .flatMap((other) => other.commands.filter((each) => changesCluster(each) || each.input?.isHereDocument));
-  const names = new Set(changing.map(({ uncalledFunction }) => uncalledFunction));
+function callsOfOtherFunctions({ file, commands }: SetupScript, changing: FunctionFiles): Line[] {
   return commands
-    .filter(({ runs, program }) => runs !== 'never' && names.has(program))
+    .filter(
+      ({ runs, program }) => runs !== 'never' && changing.get(program)?.some((each) => each.file !== file),
+    )
     .map(({ program, line }) => ({
       text: `${program} is a function of another script, which lab does not follow`,
       at: { file, line },
@@ -133,10 +148,11 @@ function uncertainlyRun(scripts: readonly SetupScript[]): { file: string; at: Li
   const calls = scripts.flatMap(({ file, commands }) =>
     commands.map((each) => ({ name: scriptRunBy(each), runs: each.runs, at: { file, line: each.line } })),
   );
+  const callsByName = groupBy(calls, ({ name }) => name);
   return scripts
     .filter(({ sources }) => sources.length > 0)
     .flatMap(({ file }) => {
-      const own = calls.filter(({ name, at }) => name === basename(file) && at.file !== file);
+      const own = (callsByName.get(basename(file)) ?? []).filter(({ at }) => at.file !== file);
       return own[0] === undefined || own.some(({ runs }) => runs === 'always') ? [] : { file, at: own[0].at };
     });
 }

@@ -1,12 +1,7 @@
 import type { HereDoc, Word, WordPart } from 'unbash';
 import type { Text } from './command.ts';
 import { unmasked } from './parse.ts';
-
-/**
- * The variables whose values are known. A plain variable has one element. `@` has the arguments of the
- * current function, and `?` the last exit status.
- */
-export type Variables = Map<string, Text[]>;
+import type { Variables } from './variables.ts';
 
 export interface Scope {
   variables: Variables;

@@ -18,8 +18,8 @@ import { parseScript } from './parse.ts';
 import { expandCommand, printedBy, redirected } from './simple-command.ts';
 import {
   branchOf,
+  define,
   joinBranches,
-  restoreVariable,
   runsIn,
   setVariable,
   takeJump,
@@ -29,6 +29,7 @@ import {
   type State,
   type Status,
 } from './state.ts';
+import { restoreVariable } from './variables.ts';
 import { fileCallOf, innerScriptOf, stateInFile, type InnerScript } from './wrappers.ts';
 
 type Branch = (state: State) => void;
@@ -88,8 +89,7 @@ function followBlock(node: SyntaxNode, state: State): void {
   else if (node.type === 'Case') followCase(node, state);
   else if (node.type === 'For') followFor(node, state);
   else if (node.type === 'While') followWhile(node, state);
-  else if (node.type === 'Function')
-    state.trace.functions.push({ node, lineAt: state.lineAt, runs: runsIn(state), isCalled: false });
+  else if (node.type === 'Function') define(node, state);
   else if (node.type === 'ArithmeticCommand')
     for (const name of node.body.match(/\w+/g) ?? []) state.variables.delete(name);
   else if (node.type === 'Select' || node.type === 'ArithmeticFor' || node.type === 'Coproc') {
@@ -253,7 +253,7 @@ function followCommand(node: Command, state: State): Status {
 function definitionsOf({ words }: ShellCommand, { trace, calls }: State): ShellFunction[] {
   const name = words[0]?.text ?? '';
   if (calls.includes(name) || calls.length >= maxCallDepth) return [];
-  const all = trace.functions.filter(({ node, runs }) => node.name.value === name && runs !== 'never');
+  const all = (trace.functions.get(name) ?? []).filter(({ runs }) => runs !== 'never');
   const lastCertain = all.findLastIndex(({ runs }) => runs === 'always');
   return all.slice(Math.max(0, lastCertain));
 }

@@ -1,3 +1,4 @@
+import { distinctBy } from '../../util/distinct-by.ts';
 import { listed } from '../../util/text/counted.ts';
 import type { Line, Source } from '../source.ts';
 import { changesCluster } from './cluster-commands.ts';
@@ -69,10 +70,9 @@ export function leftOutOf(
   const neverRun = others.filter((each) => each.runs === 'never' && changesCluster(each));
   // A branch that one call of a function skips may be taken by another call.
   const reachedLines = new Set(commands.flatMap(({ runs, line }) => (runs === 'never' ? [] : line)));
+  const firstOfFunctions = new Set(distinctBy(neverRun, ({ uncalledFunction = '' }) => uncalledFunction));
   const isWorthNoting = (command: ShellCommand): boolean =>
-    command.uncalledFunction === undefined
-      ? !reachedLines.has(command.line)
-      : neverRun.find((each) => each.uncalledFunction === command.uncalledFunction) === command;
+    command.uncalledFunction === undefined ? !reachedLines.has(command.line) : firstOfFunctions.has(command);
   return {
     unchecked: [
       ...gaps.map((gap) => lineOf(gap, gap.text)),

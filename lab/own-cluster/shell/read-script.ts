@@ -1,6 +1,7 @@
 import { textsOf, type NumberedLine, type Runs, type ShellCommand } from './command.ts';
 import { follow, followScript } from './follow.ts';
 import { branchOf, type State, type Trace } from './state.ts';
+import { newVariables } from './variables.ts';
 
 export interface Script {
   /** In the order in which they would run. Those of functions that nothing calls come last. */
@@ -24,7 +25,7 @@ export function readScript(text: string, runs: Runs = 'always'): Script {
 export function readLines(lines: readonly NumberedLine[], runs: Runs, helperAt: Trace['helperAt']): Script {
   const trace: Trace = {
     commands: [],
-    functions: [],
+    functions: new Map(),
     gaps: [],
     hasChanges: false,
     stepsLeft: maxSteps,
@@ -33,7 +34,7 @@ export function readLines(lines: readonly NumberedLine[], runs: Runs, helperAt: 
   const state: State = {
     trace,
     runs,
-    variables: new Map(),
+    variables: newVariables(),
     lineAt: () => 1,
     jumps: new Map(),
     shadowed: new Map(),
@@ -62,11 +63,11 @@ function followUncalledFunctions(state: State): void {
       ['echo', 'printf'].includes(program) ? [] : textsOf(words.slice(1)),
     ),
   );
-  for (const { node, lineAt, isCalled } of functions) {
-    const name = node.name.value;
-    const mayBeCalled = hasUnknownProgram || named.has(name);
-    if (isCalled) continue;
-    const own = branchOf(state, mayBeCalled ? 'maybe' : 'never');
-    follow(node.body, { ...own, lineAt, calls: [name], uncalledFunction: mayBeCalled ? undefined : name });
-  }
+  for (const [name, definitions] of functions)
+    for (const { node, lineAt, isCalled } of definitions) {
+      const mayBeCalled = hasUnknownProgram || named.has(name);
+      if (isCalled) continue;
+      const own = branchOf(state, mayBeCalled ? 'maybe' : 'never');
+      follow(node.body, { ...own, lineAt, calls: [name], uncalledFunction: mayBeCalled ? undefined : name });
+    }
 }

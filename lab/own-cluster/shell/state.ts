@@ -1,7 +1,6 @@
 import type { Function as FunctionDefinition } from 'unbash';
 import {
   leastOf,
-  textsOf,
   type Input,
   type NumberedLine,
   type OutputFile,
@@ -9,7 +8,8 @@ import {
   type ShellCommand,
   type Text,
 } from './command.ts';
-import type { Scope, Variables } from './expand.ts';
+import type { Scope } from './expand.ts';
+import { joinVariables, newVariables, restoreVariable } from './variables.ts';
 
 export type Jump = 'exit' | 'return' | 'break' | 'continue';
 
@@ -27,8 +27,8 @@ export interface ShellFunction {
 /** What is collected while a script is followed. */
 export interface Trace {
   commands: ShellCommand[];
-  /** All definitions, in the order in which they were found. */
-  functions: ShellFunction[];
+  /** The definitions of each name, in the order in which they were found. */
+  functions: Map<string, ShellFunction[]>;
   /** The places that lab could not follow, with the reason. */
   gaps: { text: string; line: number }[];
   /** True once a command has changed the configuration. */
@@ -64,6 +64,13 @@ export function runsIn({ runs, jumps }: State): Runs {
   return leastOf(runs, ...afterJumps);
 }
 
+export function define(node: FunctionDefinition, state: State): void {
+  const { functions } = state.trace;
+  const definitions = functions.get(node.name.value) ?? [];
+  definitions.push({ node, lineAt: state.lineAt, runs: runsIn(state), isCalled: false });
+  functions.set(node.name.value, definitions);
+}
+
 /** Takes a jump, unless an earlier one may have led elsewhere. */
 export function takeJump({ jumps }: State, jump: Jump): void {
   const isOnlyJump = [...jumps.keys()].every((earlier) => earlier === jump);
@@ -81,7 +88,7 @@ export function targetOf({ jumps }: State, jump: Jump): () => void {
 
 /** Returns a copy of the state, whose changes do not affect the original. */
 export function branchOf(state: State, runs: Runs): State {
-  const variables = new Map(state.variables);
+  const variables = newVariables(state.variables);
   return { ...state, runs: leastOf(state.runs, runs), variables, jumps: new Map(state.jumps) };
 }
 
@@ -89,20 +96,15 @@ export function branchOf(state: State, runs: Runs): State {
  * Continues after branches of which exactly one was taken. A variable stays known if all agree on its value.
  */
 export function joinBranches(state: State, branches: readonly [State, ...State[]]): void {
-  const agreed = [...branches[0].variables].filter(([name, value]) =>
-    branches.every(({ variables }) => isSameValue(variables.get(name), value)),
-  );
   const jumps = new Set(branches.flatMap((branch) => [...branch.jumps.keys()]));
   for (const jump of jumps) {
     const isCertain = branches.every((branch) => branch.jumps.get(jump) === 'always');
     state.jumps.set(jump, isCertain ? 'always' : 'maybe');
   }
-  state.variables.clear();
-  for (const [name, value] of agreed) state.variables.set(name, value);
-}
-
-function isSameValue(one: Text[] | undefined, other: Text[]): boolean {
-  return one === other || (one !== undefined && textsOf(one).join('\0') === textsOf(other).join('\0'));
+  joinVariables(
+    state.variables,
+    branches.map(({ variables }) => variables),
+  );
 }
 
 export function setVariable({ variables, jumps }: State, name: string, value: Text[] | undefined): void {
@@ -110,9 +112,4 @@ export function setVariable({ variables, jumps }: State, name: string, value: Te
   const mayBeSkipped = [...jumps.keys()].some((jump) => jump !== 'exit');
   const isKnown = value?.every((each) => each.isKnown) === true && !mayBeSkipped;
   restoreVariable(variables, name, isKnown ? value : undefined);
-}
-
-export function restoreVariable(variables: Variables, name: string, value: Text[] | undefined): void {
-  if (value === undefined) variables.delete(name);
-  else variables.set(name, value);
 }

@@ -1,6 +1,7 @@
 import { basename } from 'node:path/posix';
 import { argumentsOf, type ShellCommand, type Text } from './command.ts';
 import { runsIn, type State } from './state.ts';
+import { newVariables } from './variables.ts';
 
 /** The programs that run the command in their arguments, each with its options that take a value. */
 const wrappers = new Map([
@@ -82,7 +83,7 @@ export function fileCallOf({ program, words }: ShellCommand): FileCall | undefin
 export function stateInFile({ given, isSourced }: FileCall, caller: State): State {
   const own: State = isSourced
     ? caller
-    : { ...caller, runs: runsIn(caller), variables: new Map(), jumps: new Map(), shadowed: new Map() };
+    : { ...caller, runs: runsIn(caller), variables: newVariables(), jumps: new Map(), shadowed: new Map() };
   if (!isSourced || given.length > 0) own.variables.set('@', given);
   return own;
 }

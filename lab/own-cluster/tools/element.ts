@@ -25,10 +25,15 @@ export function childrenOf(parent: Element | undefined, ...tags: string[]): Elem
 
 /** Returns the descendants with one of these tags, in document order. */
 export function descendantsOf(parent: Element | undefined, ...tags: string[]): Element[] {
-  return (parent?.children ?? []).flatMap((child) => [
-    ...(tags.includes(child.tag) ? [child] : []),
-    ...descendantsOf(child, ...tags),
-  ]);
+  const found: Element[] = [];
+  const visit = ({ children }: Element): void => {
+    for (const child of children) {
+      if (tags.includes(child.tag)) found.push(child);
+      visit(child);
+    }
+  };
+  if (parent !== undefined) visit(parent);
+  return found;
 }
 
 export function attribute(owner: Element | undefined, name: string): string {

@@ -2,13 +2,12 @@ import { z } from 'zod';
 import type { Configuration, Resource } from '../../cluster.ts';
 import type { Tools } from '../../tools/sandbox.ts';
 import { bans } from '../../fencing.ts';
-import { attribute } from '../../tools/element.ts';
+import { memoised } from '../../../util/memoised.ts';
 import type { Cib } from '../../formats/cib.ts';
 import {
   isPromotable,
   kindOf,
-  locationsOf,
-  membersOf,
+  locationsByResource,
   monitorsOf,
   movingWith,
   resourcesOf,
@@ -195,11 +194,13 @@ async function placeOtherServices(
   const movable = resourcesIn(byNode.flatMap(({ start }) => start)).filter((resource) =>
     movingWith(configuration, resource).every((each) => !isPromotable(each)),
   );
+  const locations = locationsByResource(configuration);
+  const nodesBanning = memoised((group: Resource[]): string[] => {
+    const own = [...new Set(group.flatMap((each) => locations.get(each) ?? []))];
+    return byNode.map(({ node }) => node).filter((node) => own.some((location) => bans(location, node)));
+  });
   const isBanned = (resource: Resource, node: string): boolean =>
-    locationsOf(configuration)
-      .filter((location) => bans(location, node))
-      .flatMap((location) => membersOf(configuration, attribute(location, 'rsc')))
-      .some((each) => movingWith(configuration, resource).includes(each));
+    nodesBanning(movingWith(configuration, resource)).includes(node);
   const remaining = (simulation: Simulation, wanted: readonly Resource[]): Placement => {
     const { node } = simulation;
     const placed = resourcesOn(simulation);

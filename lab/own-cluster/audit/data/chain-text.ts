@@ -1,5 +1,6 @@
 import type { Configuration, Resource } from '../../cluster.ts';
 import { valueOf } from '../../source.ts';
+import { distinctBy } from '../../../util/distinct-by.ts';
 import { chainsOf, type Chain, type End } from './chain.ts';
 
 /**
@@ -7,9 +8,7 @@ import { chainsOf, type Chain, type End } from './chain.ts';
  * first.
  */
 export function mainChainsOf(configuration: Configuration): Chain[] {
-  const chains = chainsOf(configuration);
-  const bottomOf = ({ links }: Chain): string | undefined => links.at(-1);
-  return chains.filter((chain) => chains.find((each) => bottomOf(each) === bottomOf(chain)) === chain);
+  return distinctBy(chainsOf(configuration), ({ links }) => links.at(-1) ?? '');
 }
 
 /** Returns the path of the data as one line, e.g. `/srv/share > /srv > /dev/drbd0 > DRBD r0`. */

@@ -29,6 +29,7 @@ import {
   type LogicalVolume,
 } from './devices.ts';
 import { containerVolumesOf, isUnknownStorage } from './keeps-data.ts';
+import { memoised } from '../../../util/memoised.ts';
 
 /** Where the path of some data ends. */
 export type End =
@@ -77,17 +78,17 @@ export const mountPointOf = ({ params }: Resource): string => valueOf(params, 'd
  * Returns the chains of all folders that clients or services write to, followed by those of all mounts and
  * LUNs.
  */
-export function chainsOf(configuration: Configuration): Chain[] {
+export const chainsOf = memoised((configuration: Configuration): readonly Chain[] => {
   return [
     ...folderChainsOf(configuration),
     ...deviceUsersOf(configuration).flatMap((each) => traceDevice(configuration, each) ?? []),
   ];
-}
+});
 
 /** Returns the chains of all folders that clients or services write to. */
-export function folderChainsOf(configuration: Configuration): Chain[] {
+export const folderChainsOf = memoised((configuration: Configuration): readonly Chain[] => {
   return dataFoldersOf(configuration).map(({ folder, at }) => traceFolder(configuration, folder, at, []));
-}
+});
 
 /** Returns the mounts and LUNs, also those in the user's own scripts. */
 export function deviceUsersOf(configuration: Configuration): Resource[] {

@@ -2,6 +2,7 @@ import type { Configuration, Resource } from '../../cluster.ts';
 import type { DrbdResource } from '../../formats/drbd.ts';
 import { kindOf, minorOf, resourcesOf, scriptedBy } from '../../resources.ts';
 import { valueOf } from '../../source.ts';
+import { memoised } from '../../../util/memoised.ts';
 
 /**
  * Returns true for the path of a DRBD device. The prefix /dev/drbd is not enough, because a volume group may
@@ -24,9 +25,7 @@ export function drbdResourceName(configuration: Configuration, device = ''): str
   const byDisk = /^\/dev\/drbd\/by-disk\/(.+)/.exec(device)?.[1];
   const owner =
     byDisk === undefined
-      ? configuration.drbd?.resources.find(({ hosts }) =>
-          hosts[0]?.volumes.some((each) => each.minor === minor),
-        )
+      ? drbdIndexOf(configuration).byMinor.get(minor)
       : drbdResourceOn(configuration, `/dev/${byDisk}`);
   return owner?.name ?? /^\/dev\/drbd\/by-res\/([^/]+)/.exec(device)?.[1];
 }
@@ -36,10 +35,20 @@ export function backingDisksOf({ hosts }: DrbdResource): string[] {
 }
 
 /** Returns the DRBD resource whose backing disk this device is. */
-export function drbdResourceOn({ drbd }: Configuration, device: string): DrbdResource | undefined {
-  const path = canonicalPath(device);
-  return drbd?.resources.find((each) => backingDisksOf(each).map(canonicalPath).includes(path));
+export function drbdResourceOn(configuration: Configuration, device: string): DrbdResource | undefined {
+  return drbdIndexOf(configuration).byDisk.get(canonicalPath(device));
 }
+
+/** The first DRBD resource with each minor number, and with each backing disk. */
+const drbdIndexOf = memoised(({ drbd }: Configuration) => {
+  const byMinor = new Map<number | undefined, DrbdResource>();
+  const byDisk = new Map<string, DrbdResource>();
+  for (const resource of drbd?.resources.toReversed() ?? []) {
+    for (const { minor } of resource.hosts[0]?.volumes ?? []) byMinor.set(minor, resource);
+    for (const disk of backingDisksOf(resource)) byDisk.set(canonicalPath(disk), resource);
+  }
+  return { byMinor, byDisk };
+});
 
 /** Returns the cluster resources that may promote a DRBD device. */
 export function promotersOf(configuration: Configuration, device = ''): Resource[] {
@@ -96,7 +105,7 @@ export function activatorsOf(configuration: Configuration, device: string | unde
 /**
  * Returns the resources that promote DRBD or activate a volume group, but whose devices no parameter names.
  */
-export function unnamedStorageOf(configuration: Configuration): Resource[] {
+export const unnamedStorageOf = memoised((configuration: Configuration): readonly Resource[] => {
   const paths = [
     ...resourcesOf(configuration).flatMap(({ params }) => params.map(({ value }) => value)),
     ...(configuration.drbd?.resources ?? []).flatMap(backingDisksOf),
@@ -105,4 +114,4 @@ export function unnamedStorageOf(configuration: Configuration): Resource[] {
     paths.flatMap((path) => [...promotersOf(configuration, path), ...activatorsOf(configuration, path)]),
   );
   return resourcesOf(configuration, 'drbd', 'volumes').filter((each) => !named.has(each));
-}
+});

@@ -14,6 +14,7 @@ import { groupBy } from '../../../util/group-by.ts';
 import { mountPointOf, usualFolders } from './chain.ts';
 import { activatorsOf, deviceOf, promotersOf, unnamedStorageOf } from './devices.ts';
 import { containerVolumesOf } from './keeps-data.ts';
+import { memoised } from '../../../util/memoised.ts';
 
 /** A dependency of a resource: it works only on a node that runs one of the resources in `anyOf`. */
 export interface Need {
@@ -26,7 +27,7 @@ export interface Need {
  * Returns the storage resources that each resource depends on. They are derived from its parameters, not from
  * constraints.
  */
-export function storageNeedsOf(configuration: Configuration): Map<Resource, Need[]> {
+export const storageNeedsOf = memoised((configuration: Configuration): ReadonlyMap<Resource, Need[]> => {
   const all = resourcesOf(configuration);
   const mounts = allMountsOf(configuration);
   const ownersOf = (some: readonly Resource[]): Resource[] =>
@@ -68,4 +69,4 @@ export function storageNeedsOf(configuration: Configuration): Map<Resource, Need
     return likely.length === 0 ? [] : [{ anyOf: likely, isSure: false }];
   };
   return new Map(all.map((each) => [each, needs(each)]));
-}
+});

@@ -1,0 +1,26 @@
+import { UsageError } from '../util/errors.ts';
+import { count } from '../util/text/counted.ts';
+
+/** Beyond these numbers, an audit would take minutes. */
+const limits = {
+  lines: 50_000,
+  resources: 250,
+  constraints: 1000,
+  'pcs commands': 1000,
+  nodes: 32,
+  'resources times nodes': 2000,
+  'DRBD resources': 1000,
+  exports: 10_000,
+};
+
+/**
+ * @param file the first file that has them, or else a description
+ * @throws UsageError if there are too many
+ */
+export function ensureWithinLimit(file: string, found: number, what: keyof typeof limits): void {
+  if (found > limits[what])
+    throw new UsageError(
+      `${file} has ${count(found)} ${what}; the limit is ${count(limits[what])}`,
+      'audit a copy with a part of the cluster',
+    );
+}
