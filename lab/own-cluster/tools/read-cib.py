@@ -107,10 +107,37 @@ def from_pcs():
         whole.write(cib)
         return error
 
+    # Likewise, a new constraint is made in a CIB with only the resources that it names, and the constraints between those.
+    def constrain(words):
+        whole = ElementTree.parse(cib)
+        if {'remove', 'delete', 'set'} & set(words) or whole.find('configuration/tags/tag') is not None:
+            return error_of(words)
+        part = ElementTree.fromstring(empty)
+        resources, constraints = part.find('configuration/resources'), part.find('configuration/constraints')
+        named = {word.split('%')[-1] for word in words}
+        resources[:] = [top for top in whole.find('configuration/resources') if any(each.get('id') in named for each in top.iter())]
+        ids = {each.get('id') for each in resources.iter()}
+        subjects = ('rsc', 'with-rsc', 'first', 'then')
+        before = [each for each in whole.find('configuration/constraints')
+                  if each.find('resource_set') is None and all(each.get(name) in ids for name in subjects if name in each.attrib)]
+        constraints[:] = before
+        ElementTree.ElementTree(part).write('/tmp/new.xml')
+        error = error_of(words, '/tmp/new.xml')
+        # A constraint may also replace an earlier one.
+        after = {each.get('id'): each for each in ElementTree.parse('/tmp/new.xml').find('configuration/constraints')}
+        section, earlier = whole.find('configuration/constraints'), set(before)
+        kept = [after.pop(each.get('id'), None) if each in earlier else each for each in section]
+        section[:] = [each for each in kept if each is not None] + list(after.values())
+        whole.write(cib)
+        return error
+
+    def apply(words):
+        return constrain(words) if words[0] == 'constraint' else create(words)
+
     # The names of several scripts need not tell their order, so a command may need one that comes later.
     numbers = range(len(request['commands']))
     for _ in range(2):
-        errors = [(number, create(request['commands'][number])) for number in numbers]
+        errors = [(number, apply(request['commands'][number])) for number in numbers]
         refused[:] = [{'number': number, 'error': error} for number, error in errors if error is not None]
         numbers = [each['number'] for each in refused]
 
