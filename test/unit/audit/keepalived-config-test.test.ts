@@ -154,6 +154,10 @@ const faulty: Record<string, [Files, ...string[]]> = {
     withBlocks(front(100, 'virtual_router_id 8').replace('2.50', '2.51')),
     `serious rejected ash/keepalived.conf:9: keepalived reports: vrrp instance FRONT already defined. ${noAddress}`,
   ],
+  'a mistake in a rule, which does not cost the address': [
+    withOptions(block('virtual_rules', 'to 198.51.100./24 table 2')),
+    'warning unknown-option ash/keepalived.conf:9: keepalived reports: VRRP parsed invalid IP 198.51.100./24. skipping IP. It ignores this setting.',
+  ],
   'a misspelt setting': [
     withOptions('no_preempt'),
     "warning unknown-option ash/keepalived.conf:8: keepalived reports: Unknown keyword 'no_preempt'. It ignores this setting.",
@@ -215,6 +219,11 @@ describe("keepalived's own test of its file", function () {
 
   it('only notes an unknown option that cannot affect a failover', async () => {
     const found = await findingsOf(withBlocks(block('global_defs', 'smtp_connection_timeout 30')));
+    expect(found.map(({ severity, id }) => `${severity} ${id}`)).to.deep.equal(['note unknown-option']);
+  });
+
+  it('only notes vrrp_strict in an instance, where keepalived ignores it', async () => {
+    const found = await findingsOf(withOptions('vrrp_strict'));
     expect(found.map(({ severity, id }) => `${severity} ${id}`)).to.deep.equal(['note unknown-option']);
   });
 

@@ -217,6 +217,26 @@ const cases: Record<string, Record<string, [Files, ...string[]]>> = {
       withOwnCheck('systemctl status nginx.service', 'if [ $? -eq 0 ]; then exit 0; else exit 2; fi'),
       'no-takeover! yew/keepalived.conf:13',
     ],
+    'a script that counts processes': [
+      withOwnCheck(
+        'count=`ps -C nginx --no-header | wc -l`',
+        'if [ $count -eq 0 ]; then exit 1; fi',
+        'exit 0',
+      ),
+      'no-takeover! yew/keepalived.conf:13',
+    ],
+    'a script that compares the state of the unit': [
+      withOwnCheck('[ "$(systemctl is-active nginx)" = active ]'),
+      'no-takeover! yew/keepalived.conf:13',
+    ],
+    'a script that stops keepalived': [
+      withOwnCheck('pgrep nginx || systemctl stop keepalived'),
+      'no-takeover! ash/keepalived.conf:13',
+    ],
+    'a script that starts the service again': [
+      withOwnCheck('pgrep nginx || /usr/sbin/nginx', 'pgrep nginx'),
+      'no-takeover yew/keepalived.conf:13',
+    ],
     'a tracked process': [
       pair((priority) =>
         conf(
@@ -274,6 +294,26 @@ const cases: Record<string, Record<string, [Files, ...string[]]>> = {
     'a command that the script does not show': [
       onDrbd(['nopreempt', onBackup, onFault], ['"$HOOK" down']),
       'never-demoted ash/keepalived.conf:11',
+    ],
+    'a check that stops keepalived': [
+      {
+        ...onDrbd(['nopreempt', onBackup, onFault]),
+        ...pair((priority) =>
+          conf(
+            check(0, 'web', '/etc/keepalived/web.sh'),
+            front(
+              priority,
+              tracks('web'),
+              'nopreempt',
+              'notify_master /etc/keepalived/up.sh',
+              onBackup,
+              onFault,
+            ),
+          ),
+        ),
+        'web.sh': script('pgrep sshd || systemctl stop keepalived'),
+      },
+      'never-demoted! ash/keepalived.conf:2',
     ],
     'scripts for both states': [onDrbd(['nopreempt', onBackup, onFault])],
     'those scripts with preemption': [onDrbd([onBackup, onFault]), 'fails-back yew/keepalived.conf:1'],

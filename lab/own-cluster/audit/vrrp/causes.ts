@@ -3,7 +3,8 @@ import { optionOf, type Place } from '../../source.ts';
 import { failedWhile, holdsBack, priorityOf, type Masters } from './election.ts';
 import { sharingAddressWith, syncedWith, type Router } from './routers.ts';
 import { assumedPeer } from './servers.ts';
-import type { Lack } from './standby-checks.ts';
+import type { Lack } from './probes.ts';
+import type { StandbyFailure } from './standby-checks.ts';
 import type { Trial } from './simulate.ts';
 import { ownerPriority, type IgnoredBecause, type Tracked } from './tracking.ts';
 
@@ -60,7 +61,7 @@ const lackTexts: Record<Lack['kind'], (name: string) => string> = {
 };
 
 /** Returns the cause for a check or process that no standby passes. */
-export function standbyCause({ tracked, lack }: Router['failsAsStandby'][number], effect: string): Cause {
+export function standbyCause({ tracked, lack }: StandbyFailure, effect: string): Cause {
   const { kind, name, at } = tracked;
   return {
     message: `The ${kind} ${name} tests ${lackTexts[lack.kind](lack.name)}. ${effect}`,

@@ -27,6 +27,10 @@ const noProgram = /^(?:\[\[|if|for|while|case|exit|exec|cd|source|\.|!)$|^[({“
 /** Matches redirections, and commands that only repeat the exit code. */
 const withoutEffect = /^(?: ?(?:[\d&]?>>? ?[^\s|;]+|\|\| exit [1-9]\d*|&& exit 0|; exit \$\?))+$/;
 
+/** Matches a line that stops keepalived. */
+export const stopCommand =
+  /^[^#\n]*(?:(?:stop|kill(?!\w* +-0\b))[^#\n]*keepalived|keepalived(?:\.service)? +stop)/m;
+
 const useScript = "Move the command into a script, or run it with /bin/sh -c '...'.";
 
 const callsByCheck = memoised(({ calls, checks }: Keepalived) => {

@@ -5,10 +5,10 @@ import { commandOf } from '../../formats/keepalived-commands.ts';
 import type { Keepalived } from '../../formats/keepalived.ts';
 import { startedBy } from '../../formats/notify-scripts.ts';
 import { valueOf, wordPattern } from '../../source.ts';
-import { callOfCheck, defectOf, type Defect } from './check-commands.ts';
+import { callOfCheck, defectOf, stopCommand, type Defect } from './check-commands.ts';
 import { usesShell } from './release.ts';
 import type { Server } from './servers.ts';
-import { localPortIn } from './standby-checks.ts';
+import { localPortIn } from './probes.ts';
 
 export interface CheckScript {
   /** It calls a script that is not among the files. */
@@ -20,8 +20,6 @@ export interface CheckScript {
   /** Why keepalived does not run it as it is written. */
   defect: Defect | undefined;
 }
-
-const stopCommand = /^[^#\n]*(?:(?:stop|kill(?!\w* +-0\b))[^#\n]*keepalived|keepalived(?:\.service)? +stop)/m;
 
 const knownOn = memoised((_: Server) => new Map<string, CheckScript>());
 

@@ -106,9 +106,18 @@ function refusalIn(
 /** Returns the option that a word is meant to be, if it is one that matters, or a misspelling of one. */
 function intendedKeyword(written: string): string | undefined {
   const word = written.toLowerCase().replace(/=.*|[^\w-]/g, '');
-  const nearest = closest(word, failoverKeywords);
+  // vrrp_strict differs from vrrp_script in only two letters.
+  const nearest = closest(word, [...failoverKeywords, 'vrrp_strict']);
+  if (nearest === 'vrrp_strict') return undefined;
   return distance(word, nearest) <= (nearest.length > 8 ? 2 : 1) ? nearest : undefined;
 }
+
+const ignoredSetting: Harm = { severity: 'warning', consequence: 'It ignores this setting.' };
+const ignoredDetail: Harm = { severity: 'note', consequence: 'It ignores this line.' };
+
+/** Matches the messages about an address or a whole instance that keepalived skips. */
+const skippedEntry =
+  /invalid IP|address family must match|vrrp instance \S+ already defined|vrrp_instance must have/;
 
 function harmOf(
   complaint: Complaint,
@@ -123,27 +132,23 @@ function harmOf(
   const listsNothing = optionOf(instance?.options, 'virtual_ipaddress') === undefined;
   // Some instances only run scripts, e.g. to move the address of a cloud.
   if (text.includes('No VIP')) return listsNothing ? undefined : { ...noAddress, preventsStart: true };
-  if (
-    /invalid IP|address family must match|vrrp instance \S+ already defined|vrrp_instance must have/.test(
-      text,
-    )
-  )
-    return path[0]?.name === 'vrrp_instance' ? noAddress : undefined;
+  const option = (path[1] ?? path[0])?.name ?? '';
+  if (skippedEntry.test(text))
+    return /^(?:vrrp_instance|virtual_ipaddress)/.test(option) ? noAddress : ignoredSetting;
   // The election reports a check that is not defined, with the reason.
   if (path.length === 0 || / not found, ignoring/.test(text)) return undefined;
-  if (path[0]?.name.startsWith('virtual_server') === true) return minorHarm(complaint, 'warning');
-  const keyword = intendedKeyword((path[1] ?? path[0])?.name ?? '');
-  if (keyword === undefined) return minorHarm(complaint, 'note');
+  if (path[0]?.name.startsWith('virtual_server') === true) return ifUnknown(complaint, ignoredSetting);
+  const keyword = intendedKeyword(option);
+  if (keyword === undefined)
+    return ifUnknown(complaint, path[0]?.name === 'vrrp_sync_group' ? ignoredSetting : ignoredDetail);
   if (text.startsWith('Unknown keyword') || text.startsWith('No script set')) {
     if (keyword === 'vrrp_instance' || keyword === 'virtual_ipaddress')
       return { ...noAddress, preventsStart: true };
     const harm = harmOfIgnoring(keyword, complaint, keepalived);
     if (harm !== undefined) return harm;
   }
-  const consequence = skippedLine.test(text)
-    ? 'It ignores this setting.'
-    : 'It does not use the value as it is written.';
-  return { severity: 'warning', consequence };
+  if (skippedLine.test(text)) return ignoredSetting;
+  return { severity: 'warning', consequence: 'It does not use the value as it is written.' };
 }
 
 function harmOfIgnoring(keyword: string, { path }: Complaint, { calls }: Keepalived): Harm | undefined {
@@ -161,8 +166,8 @@ function harmOfIgnoring(keyword: string, { path }: Complaint, { calls }: Keepali
 }
 
 /** Of the other options, only unknown ones are reported. The releases differ in the values that they accept. */
-function minorHarm({ text }: Complaint, severity: Harm['severity']): Harm | undefined {
-  return text.startsWith('Unknown keyword') ? { severity, consequence: 'It ignores this line.' } : undefined;
+function ifUnknown({ text }: Complaint, harm: Harm): Harm | undefined {
+  return text.startsWith('Unknown keyword') ? harm : undefined;
 }
 
 function findingOf(same: readonly [Judged, ...Judged[]], { release }: Server): AuditFinding {

@@ -5,10 +5,11 @@ import type { State } from '../../formats/keepalived-scripts.ts';
 import { releasedBy, type Released } from '../../formats/notify-scripts.ts';
 import { optionOf, placeText, valueOf } from '../../source.ts';
 import { finding, seriousIf, type AuditFinding } from '../finding.ts';
+import { callOfCheck } from './check-commands.ts';
 import { isOut } from './election.ts';
 import type { Router } from './routers.ts';
 import { assumedPeer, type Server } from './servers.ts';
-import { failureOf, type Simulation } from './simulate.ts';
+import { affectedBy, failureOf, type Simulation, type Trial } from './simulate.ts';
 
 /** A master loses its addresses, although its server keeps running. */
 interface StepDown {
@@ -45,6 +46,7 @@ export function stepDownFindings(simulation: Simulation, servers: readonly Serve
     const kept = byState.flatMap((each) => (server === undefined ? [] : keptDisk(each, server)));
     return [...kept.slice(0, 1), ...byState.flatMap(failback)];
   });
+  found.push(...simulation.trials.flatMap((trial) => keptAfterStop(trial, servers)));
   // The servers may share their scripts.
   return [...groupBy(found, (each) => each.id + placeText(each)).values()].map(([first]) => first);
 }
@@ -92,6 +94,9 @@ const drasticCommand =
 /** Matches the commands with which a new master or a check may demote DRBD. */
 const otherDemotion = /\bssh\b.*(?:secondary|\.sh\b)|\bipmitool\b|\bfence_\w+/;
 
+const diskStays =
+  'the address moves, but DRBD stays primary on the old master. The service stays down until someone demotes it.';
+
 function keptDisk({ router, state, cause }: StepDown, { keepalived }: Server): AuditFinding | [] {
   const { calls, name } = router.instance;
   const option = `notify_${state.toLowerCase()}`;
@@ -125,10 +130,29 @@ function keptDisk({ router, state, cause }: StepDown, { keepalived }: Server): A
   return finding('never-demoted', seriousIf(isSure), own[0]?.option.at ?? kept.at, {
     message: `No script ${action} ${kept.id} when ${name} enters the state ${state}.`,
     consequence: isSure
-      ? `When ${cause}, the address moves, but DRBD stays primary on the old master. The service stays down until someone demotes it.`
+      ? `When ${cause}, ${diskStays}`
       : `When ${cause}, the address moves without the disk, unless a command that lab cannot follow demotes DRBD.`,
     remedy:
       "Stop the service, unmount, and run 'drbdadm secondary' in a script. Set it as notify_backup and notify_fault.",
+  });
+}
+
+/** Finds a check that stops keepalived, if no script runs then that could demote DRBD. */
+function keptAfterStop(trial: Trial, servers: readonly Server[]): AuditFinding | [] {
+  const { part, failed } = trial;
+  const keepalived = servers.find(({ name }) => name === part.server)?.keepalived;
+  if (part.kind !== 'check' || failed.kind !== 'server' || keepalived === undefined) return [];
+  const [disk] = affectedBy(trial).flatMap(disksOf);
+  const check = callOfCheck(keepalived, part.name);
+  const runsAtStop = keepalived.calls.some(({ option }) =>
+    /^(?:notify|notify_stop|shutdown_script)$/.test(option.name),
+  );
+  const mayDemote = check?.statements.some(({ text }) => /drbd/.test(text) || drasticCommand.test(text));
+  if (disk === undefined || check?.isFollowed !== true || runsAtStop || mayDemote === true) return [];
+  return finding('never-demoted', 'serious', check.option.at, {
+    message: `The check ${part.name} stops keepalived, and no script releases ${disk.id} then.`,
+    consequence: `When the check fails, ${diskStays}`,
+    remedy: 'Demote DRBD in a script, and set that as shutdown_script in global_defs.',
   });
 }
 

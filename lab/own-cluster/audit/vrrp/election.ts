@@ -71,7 +71,9 @@ export function failedWhile(masters: Masters, { routers, failed }: Election): Pa
   const ofStandbys = routers
     .filter((router) => router.failsAsStandby.length > 0 && !masters.includes(router))
     .flatMap(({ server, failsAsStandby }) =>
-      failsAsStandby.map(({ tracked: { kind, name } }) => ({ server, kind, name })),
+      failsAsStandby.map(({ tracked: { kind, name }, stopsKeepalived }): Part =>
+        stopsKeepalived ? { server, kind: 'server', name: server } : { server, kind, name },
+      ),
     );
   return [...failed, ...ofStandbys];
 }

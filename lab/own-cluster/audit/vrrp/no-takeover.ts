@@ -58,15 +58,21 @@ function onOneServer(router: Router, routers: readonly Router[], lacksServer: bo
 }
 
 const faultAsStandby = ({ failsAsStandby }: Router) =>
-  failsAsStandby.find(({ tracked }) => tracked.weight === 0);
+  failsAsStandby.find(({ tracked, stopsKeepalived }) => tracked.weight === 0 || stopsKeepalived);
 
 function neverRises(router: Router): AuditFinding | [] {
   const failure = faultAsStandby(router);
   if (failure === undefined || router.server === assumedPeer) return [];
-  const { message, remedy, at } = standbyCause(failure, 'So a standby stays in the state FAULT.');
+  const effect = failure.stopsKeepalived
+    ? 'So it stops keepalived on a standby.'
+    : 'So a standby stays in the state FAULT.';
+  const { message, remedy, at } = standbyCause(failure, effect);
   return finding('no-takeover', 'serious', at, {
     message,
-    consequence: 'When the master fails, nothing takes over.',
+    consequence:
+      failure.lack.kind === 'address'
+        ? 'No server can become master.'
+        : 'When the master fails, nothing takes over.',
     remedy,
   });
 }

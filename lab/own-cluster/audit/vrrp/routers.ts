@@ -6,7 +6,7 @@ import type { Instance, Keepalived } from '../../formats/keepalived.ts';
 import { optionOf, valueOf, type Option } from '../../source.ts';
 import { defectOf } from './check-commands.ts';
 import { isKnownBefore, type Installed, type Release } from './release.ts';
-import { lackBehind, lacksOfStandby, type Lack } from './standby-checks.ts';
+import { lacksOfStandby, standbyFailureOf, type StandbyFailure } from './standby-checks.ts';
 import {
   addressEntries,
   configuredPriority,
@@ -34,8 +34,8 @@ export interface Router {
   tracked: Tracked[];
   /** A check that keeps it from ever starting. */
   trackedTwice: Tracked | undefined;
-  /** What fails while it is not master, each with what the server then lacks. */
-  failsAsStandby: { tracked: Tracked; lack: Lack }[];
+  /** What fails while it is not master. */
+  failsAsStandby: StandbyFailure[];
   /** The option because of which it drops the packets to its own addresses. */
   dropsTraffic: Option | undefined;
   /** The option that turns strict mode on. */
@@ -123,12 +123,11 @@ function standbyFailures(
   all: readonly Tracked[],
   instance: Instance,
   keepalived: Keepalived,
-): Router['failsAsStandby'] {
+): StandbyFailure[] {
   const lacks = lacksOfStandby(instance);
   return all.flatMap((tracked) => {
     const works = tracked.ignoredBecause === undefined && tracked.alwaysFails !== true;
-    const lack = works ? lackBehind(tracked, lacks, keepalived) : undefined;
-    return lack === undefined ? [] : { tracked, lack };
+    return works ? (standbyFailureOf(tracked, lacks, keepalived) ?? []) : [];
   });
 }
 
