@@ -1,5 +1,5 @@
 import type { Configuration, Resource } from './cluster.ts';
-import { fenceMethodOf } from './fence-agents.ts';
+import { fenceMethodOf, type FenceDevice } from './fence-agents.ts';
 import {
   devicesMeantFor,
   devicesThatCanFence,
@@ -28,10 +28,10 @@ const hypervisorAgents =
 const multiPortAgents =
   /^fence_(?:apc\w*|wti|eaton_\w+|raritan\w*|ipdu|emerson|eps\w*|netio|powerman|bladecenter|ibmblade|hpblade|cisco_\w+|brocade|ifmib|intelmodular|sanbox2)$/;
 
-export const isHypervisorAgent = ({ type }: Resource): boolean => hypervisorAgents.test(type);
+export const isHypervisorAgent = ({ type }: FenceDevice): boolean => hypervisorAgents.test(type);
 
 /** Returns true for a device that controls several machines, and so must be told which one is meant. */
-export const needsMachineName = (device: Resource): boolean =>
+export const needsMachineName = (device: FenceDevice): boolean =>
   isHypervisorAgent(device) || multiPortAgents.test(device.type);
 
 function usesNodeName(device: Resource, node: string): boolean {

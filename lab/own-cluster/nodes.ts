@@ -65,6 +65,14 @@ export function corosyncOf({ corosync, cib }: Configuration): Configuration['cor
   return corosync ?? cib?.impliedCorosync;
 }
 
+/** Returns the host names by which Corosync finds the nodes, in lower case. */
+export function peerNamesOf(configuration: Configuration): string[] {
+  return corosyncNodes(corosyncOf(configuration))
+    .flatMap(({ addresses }) => addresses)
+    .filter((address) => isIP(address) === 0)
+    .map((name) => name.toLowerCase());
+}
+
 export function corosyncNodes(corosync: Configuration['corosync']): NamedNode[] {
   return sectionsOf(corosync, 'nodelist.node').flatMap(({ options }) => {
     const name = optionOf(options, 'name');

@@ -4,7 +4,7 @@ import { ClusterFacts, phaseTimerFields } from './cluster/cluster-facts.ts';
 import { Inspections } from './cluster/inspection.ts';
 import { Samples } from './clients/stall.ts';
 import { TimelineEvent } from './events/timeline.ts';
-import { TwinFacts } from './cluster/twin-facts.ts';
+import { Proviso, TwinFacts } from './cluster/twin-facts.ts';
 import { highest } from './figures.ts';
 import { Measurement, noLimitTerm } from './measurement.ts';
 import { FaultEffects } from './events/fault-effects.ts';
@@ -12,7 +12,7 @@ import { FaultEffects } from './events/fault-effects.ts';
 export { Samples };
 
 /** Version of the record's schema. lab migrates older records and rejects newer ones. */
-export const recordSchema = 16;
+export const recordSchema = 17;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
@@ -336,6 +336,8 @@ export const RunRecord = z.strictObject({
   lab: z.strictObject({ name: z.string(), createdAt: z.string() }).nullable(),
   /** Present if the stack is the twin of a user's cluster. */
   twin: TwinFacts.optional(),
+  /** What the verdict rests on, besides the user's files; absent if there is nothing. */
+  restsOn: z.array(Proviso).optional(),
   /** Present if the run is a measurement of a real cluster. */
   measurement: Measurement.optional(),
   cluster: ClusterFacts,

@@ -1,6 +1,10 @@
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import { file, run } from '../parts/guest/steps.ts';
 
+export const managerUnits = ['drbd', 'heartbeat', 'keepalived', 'corosync', 'sbd', 'pacemaker']
+  .map((name) => `${name}.service`)
+  .join(' ');
+
 /**
  * Runs commands now and at every boot.
  * @param commands the commands for each node

@@ -1,4 +1,12 @@
+import {
+  debianReleaseOf,
+  hasBug,
+  packagedBugs,
+  type PackagedBug,
+} from '../../lab/own-cluster/packaged-bugs.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import type { Place } from '../../lab/own-cluster/source.ts';
+import type { Occasion, Reliance } from '../../lab/results/cluster/twin-facts.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { checkEdit } from '../parts/guest/check-edit.ts';
@@ -7,56 +15,68 @@ import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import type { Layout } from './layout.ts';
+import { always } from './occasions.ts';
 import { implementationOf } from './services/iscsi-implementation.ts';
 
-export const agentsSetting: Setting = {
-  name: 'agents',
-  description:
-    "Which agents and units the twin runs. corrected: Debian's, with fixes for known bugs that other systems do not have. packaged: Debian's, unchanged.",
-  defaults: allEditions('corrected'),
-  schema: oneOf('corrected', 'packaged'),
-};
+export function agentsSetting({ configuration, system }: Layout): Setting {
+  return {
+    name: 'agents',
+    description:
+      "Which agents and units the twin runs. corrected: Debian's, with fixes for known bugs. packaged: Debian's, unchanged; the default if your files come from the twin's release of Debian.",
+    defaults: allEditions(debianReleaseOf(configuration) === system.release ? 'packaged' : 'corrected'),
+    schema: oneOf('corrected', 'packaged'),
+  };
+}
 
 export function correctsAgents(settings: Settings): boolean {
   return settings['agents'] === 'corrected';
 }
 
-/** A fix for a bug in one of Debian's agents. */
+/** A fix for a bug in one of Debian's packages. */
 interface Correction {
-  /** The type of the resources that need it. */
-  type: string;
-  /** For an iSCSI target: the implementation that needs it. */
-  implementation?: string;
-  /** The release of Debian that has the bug; absent if both have it. */
-  release?: 12 | 13;
-  caveat: string;
-  steps: (nodes: readonly string[]) => PlanStep[];
+  bug: PackagedBug;
+  /** Returns the line for which the twin needs the fix, if any. The user's own cluster may not need it. */
+  neededAt: (layout: Layout) => Place | undefined;
+  /** When the bug would show. */
+  when: Occasion;
+  /** Absent if the steps that set up heartbeat have the fix. */
+  steps?: (nodes: readonly string[]) => PlanStep[];
+}
+
+function firstOfType(type: string, implementation?: string): Correction['neededAt'] {
+  return ({ configuration }) =>
+    resourcesOf(configuration)
+      .filter((each) => each.type === type)
+      .find(
+        (each) => implementation === undefined || implementationOf(configuration, each) === implementation,
+      )?.at;
 }
 
 const agents = '/usr/lib/ocf/resource.d';
 const iscsiTarget = `${agents}/heartbeat/iSCSITarget`;
 const packagedHint = 'use --set agents=packaged to run the agents unchanged';
+const onRelease: Occasion = { events: ['unmounted', 'release-begun', 'resource-failed'] };
 
 const corrections: readonly Correction[] = [
   {
-    type: 'drbd',
-    release: 13,
-    caveat: 'crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced.',
+    bug: packagedBugs.fencePeer,
+    neededAt: firstOfType('drbd'),
+    when: { events: ['fence-confirmed'] },
     steps: (nodes) => [fencePeerStep(nodes, packagedHint)],
   },
   {
-    type: 'portblock',
-    release: 12,
-    caveat: 'portblock is corrected, so that it finds its own iptables rule.',
+    bug: packagedBugs.portblock,
+    neededAt: firstOfType('portblock'),
+    when: always,
     steps: (nodes) => [
       portblockStep(nodes, packagedHint),
       run(nodes, 'Replace the packaged portblock agent', [`cd ${agents}`, 'cp lab/portblock heartbeat/']),
     ],
   },
   {
-    type: 'iSCSITarget',
-    implementation: 'lio-t',
-    caveat: "iSCSITarget is corrected, so that LIO listens even if 'portals' is not set.",
+    bug: packagedBugs.portal,
+    neededAt: firstOfType('iSCSITarget', 'lio-t'),
+    when: always,
     steps: (nodes) => [
       run(nodes, 'Let the agent create the default portal', [
         `sed -i 's/if \\[ $portal != \${OCF_RESKEY_portals_default} \\] ;/if true;/' ${iscsiTarget}`,
@@ -65,10 +85,9 @@ const corrections: readonly Correction[] = [
     ],
   },
   {
-    type: 'iSCSITarget',
-    implementation: 'tgt',
-    caveat:
-      "iSCSITarget is corrected, so that tgt admits initiators even if 'allowed_initiators' is not set.",
+    bug: packagedBugs.initiators,
+    neededAt: firstOfType('iSCSITarget', 'tgt'),
+    when: always,
     steps: (nodes) => [
       run(nodes, 'Let the agent admit all initiators by default', [
         `sed -i 's/allowed_initiators=ALL}/allowed_initiators:-ALL}/' ${iscsiTarget}`,
@@ -77,35 +96,63 @@ const corrections: readonly Correction[] = [
     ],
   },
   {
-    type: 'nfsserver',
-    caveat: 'nfsserver uses systemd instead of the init script, which does not stop nfsdcld.',
+    bug: packagedBugs.nfsAgent,
+    neededAt: firstOfType('nfsserver'),
+    when: onRelease,
     steps: (nodes) => [
       run(nodes, 'Let the agent control NFS through systemd', ['chmod 644 /etc/init.d/nfs-kernel-server']),
     ],
   },
+  {
+    bug: packagedBugs.fsidd,
+    neededAt: ({ configuration }) => resourcesOf(configuration, 'nfs', 'export')[0]?.at,
+    when: onRelease,
+    steps: (nodes) => [run(nodes, 'Disable fsidd', ['systemctl disable fsidd.service'])],
+  },
+  {
+    bug: packagedBugs.nfsScript,
+    neededAt: ({ configuration }) => packagedBugs.nfsScript.placeIn(configuration),
+    when: onRelease,
+  },
+  {
+    bug: packagedBugs.heartbeatUnit,
+    neededAt: ({ configuration, mainFile }) =>
+      managerOf(configuration) === 'heartbeat' ? mainFile : undefined,
+    when: { events: ['manager-restarting'] },
+  },
 ];
 
 export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] {
-  const { configuration, nodes, system, mainFile, addCaveat } = layout;
-  const resources = resourcesOf(configuration);
-  const nfsnotify = resources.find(({ type }) => type === 'nfsnotify');
+  const { configuration, nodes, system, addCaveat } = layout;
+  const nfsnotify = resourcesOf(configuration).find(({ type }) => type === 'nfsnotify');
   if (nfsnotify !== undefined)
     addCaveat(
       nfsnotify.at,
       "Debian's nfsnotify does not notify clients, so the twin may lose NFSv3 locks that your cluster would keep.",
+      { what: "Debian's nfsnotify, which notifies nobody", when: { events: ['lock-lost'] }, isHarsher: true },
     );
-  if (!correctsAgents(settings)) return [];
-  const hint = `If your servers run Debian ${system.release}, use --set agents=packaged to keep the bug.`;
-  if (managerOf(configuration) === 'heartbeat')
-    addCaveat(mainFile, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
-  return corrections.flatMap(({ type, implementation, release = system.release, caveat, steps }) => {
-    const resource = resources
-      .filter((each) => each.type === type)
-      .find(
-        (each) => implementation === undefined || implementationOf(configuration, each) === implementation,
-      );
-    if (resource === undefined || release !== system.release) return [];
-    addCaveat(resource.at, `${caveat} ${hint}`);
-    return steps(nodes);
+  return corrections.flatMap(({ bug, neededAt, when, steps }) => {
+    const at = bug.releases.includes(system.release) ? neededAt(layout) : undefined;
+    if (at === undefined) return [];
+    const { part, flaw } = bug;
+    const isMet = bug.placeIn(configuration) !== undefined;
+    const original = `Debian ${system.release}'s ${part}`;
+    if (!correctsAgents(settings)) {
+      const reliance: Reliance = { what: `${original}, which ${flaw}`, when, isHarsher: true };
+      if (isMet)
+        addCaveat(
+          at,
+          `The twin runs ${original}, which ${flaw}. Use --set agents=corrected to fix that.`,
+          reliance,
+        );
+      return [];
+    }
+    const mayHideBug = isMet && hasBug(configuration, bug) !== false;
+    addCaveat(
+      at,
+      `${part} is corrected, because it ${flaw}. If your servers run Debian ${system.release}, use --set agents=packaged to keep the bug.`,
+      ...(mayHideBug ? [{ what: `lab's correction of ${original}, which ${flaw}`, when }] : []),
+    );
+    return steps?.(nodes) ?? [];
   });
 }

@@ -34,6 +34,7 @@ import { keepsNoData } from './helpers.ts';
 import { recordClientSetup, standInClientSetup, connectionClientSetup } from './services/request-clients.ts';
 import type { ClientSetup } from './services/service.ts';
 import { twinServices } from './services/twin-services.ts';
+import { always } from './occasions.ts';
 
 /** The parts of a twin that do not depend on its settings. */
 export interface Design extends Layout {
@@ -64,9 +65,15 @@ export function designOf(whole: OwnCluster, options: TwinOptions, addCaveat: Inp
     ...given.unchecked,
     ...given.configurations.flatMap(({ keepalived }) => keepalived?.unchecked ?? []),
   ])
-    addCaveat(at, `${text}, so the twin may differ from your cluster.`);
+    addCaveat(at, `${text}, so the twin may differ from your cluster.`, {
+      what: 'files that lab could not read completely',
+      when: always,
+    });
   for (const each of differentSecrets(given))
-    addCaveat(each, `${each.message} The twin uses one secret, so it cannot show what that breaks.`);
+    addCaveat(each, `${each.message} The twin uses one secret, so it cannot show what that breaks.`, {
+      what: 'one secret for all servers, although yours differ',
+      when: always,
+    });
   const cluster = withAddressAndExport(given, options, addCaveat);
   const [configuration] = cluster.configurations;
   const { cib, haresources, keepalived, sources } = configuration;
@@ -165,8 +172,22 @@ function addSystemCaveats({ configuration, options, system, mainFile, addCaveat 
     `The twin runs Debian ${release} with ${names.map((name) => `${name} ${versions[name]}`).join(', ')}${caveat}.`,
     'routine',
   );
-  for (const { name, value, at } of versionsOf(configuration))
-    if (value !== versions[name]) addCaveat(at, `Your ${name} is ${value}; the twin runs ${versions[name]}.`);
+  for (const { name, value, at } of versionsOf(configuration)) {
+    const isOtherGeneration = name !== 'system' && parseInt(value) !== parseInt(versions[name]);
+    const reliance = { what: `${name} ${versions[name]}`, instead: value, when: always };
+    if (value !== versions[name])
+      addCaveat(
+        at,
+        `Your ${name} is ${value}; the twin runs ${versions[name]}.`,
+        ...(isOtherGeneration ? [reliance] : []),
+      );
+  }
+  addCaveat(
+    mainFile,
+    'The cluster starts at every boot, and the servers have no firewall, SELinux or AppArmor of their own.',
+    'routine',
+    { what: 'a cluster manager that starts at boot', when: { causes: ['start-after-boot', 'no-server'] } },
+  );
   const hasSecret = ({ text }: { text: string }): boolean => text.includes(secretStandIn);
   const secret = configuration.sources.filter(hasSecret).flatMap(linesOf).find(hasSecret);
   if (secret !== undefined) addCaveat(secret.at, 'Passwords and shared secrets are replaced.', 'routine');

@@ -1,9 +1,13 @@
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { placeText, type Place } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
+import type { Reliance } from '../../lab/results/cluster/twin-facts.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import type { System } from './system.ts';
 import type { KnownService } from './services/known-service.ts';
+
+/** `routine` marks what all twins share. A reliance says when the stand-in can decide a verdict. */
+export type Weight = 'routine' | Reliance;
 
 export interface Input {
   /** The configuration of the first server. */
@@ -14,11 +18,8 @@ export interface Input {
   knownServices: readonly KnownService[];
   /** The file and line to cite in messages that concern no particular line. */
   mainFile: Place;
-  /**
-   * Reports a stand-in: a place where the twin differs from the user's cluster. `routine` marks what all
-   * twins share.
-   */
-  addCaveat: (at: Place, text: string, weight?: 'routine') => void;
+  /** Reports a stand-in: a place where the twin differs from the user's cluster. */
+  addCaveat: (at: Place, text: string, ...weights: Weight[]) => void;
 }
 
 /** The files can be read, but no twin can be built from them. */

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { hostEntriesOf, type HostEntry } from '../../lab/own-cluster/formats/hosts.ts';
+import { peerNamesOf } from '../../lab/own-cluster/nodes.ts';
 import { exportsOf } from '../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
@@ -9,6 +10,7 @@ import { file } from '../parts/guest/steps.ts';
 import { nthAddress } from './ipv4.ts';
 import { ipOf, type Layout } from './layout.ts';
 import type { Client } from './client.ts';
+import { always, onTakeover } from './occasions.ts';
 
 type Entry = Pick<HostEntry, 'address' | 'names'>;
 
@@ -89,10 +91,18 @@ function withoutConflicts(
     layout.addCaveat(
       entry.at,
       `In the twin, ${name} resolves to ${inTwin}, because the other machines cannot reach it at ${entry.address}.`,
+      ...(isUsedByCluster(layout, name)
+        ? [{ what: `another address for ${name} than ${entry.address}`, when: always }]
+        : []),
     );
     return false;
   });
   return { address: entry.address, names };
+}
+
+/** Returns true if the servers find each other by this name. */
+function isUsedByCluster({ servers }: Layout, name: string): boolean {
+  return servers.some(({ configuration }) => peerNamesOf(configuration).includes(name.toLowerCase()));
 }
 
 /**
@@ -119,7 +129,10 @@ function unknownNfsClients(
     const isHostName = /^\w[\w.-]*$/.test(name) && isIP(name) === 0;
     const key = name.toLowerCase();
     if (!isHostName || isKnown(key) || added.has(key)) continue;
-    addCaveat(at, `Your files have no address for ${name}, and the twin has no DNS, so it makes one up.`);
+    addCaveat(at, `Your files have no address for ${name}, and the twin has no DNS, so it makes one up.`, {
+      what: 'a made-up address for each NFS client that only DNS knows',
+      when: onTakeover,
+    });
     const address = nthAddress(absentHosts.address, absentHosts.prefix, added.size + 1);
     added.set(key, { address, names: [name] });
   }

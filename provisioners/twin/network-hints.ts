@@ -32,6 +32,7 @@ export interface Hint {
  */
 export function networkHints(input: Input, servers: Servers, service: Resource): Hint[] {
   const { configuration } = input;
+  const rings = corosyncHints(input, servers);
   const hints: Hint[] = [
     ...resourcesOf(configuration, 'address')
       .filter(({ type }) => type !== 'azure-lb')
@@ -48,7 +49,7 @@ export function networkHints(input: Input, servers: Servers, service: Resource):
           at: resource.at,
         };
       }),
-    ...corosyncHints(input, servers),
+    ...(rings.length > 0 ? rings : nodeNameHints(input, servers)),
     ...(configuration.drbd?.resources ?? []).map(({ hosts, at }): Hint => ({
       use: 'replication',
       ofServers: servers.map(({ host }) => hosts.find(({ name }) => name === host)?.address),
@@ -120,6 +121,15 @@ function corosyncHints({ configuration: { corosync, cib }, mainFile }: Input, se
       at: corosync?.sections[0]?.at ?? mainFile,
     };
   });
+}
+
+/** Without addresses of its own, Corosync uses those that the names of the nodes resolve to. */
+function nodeNameHints(input: Input, servers: Servers): Hint[] {
+  const { cib, haCf } = input.configuration;
+  const ofServers = servers.map(({ member }) => member);
+  const isKnown = ofServers.every((name) => isIPv4(resolved(input, name)));
+  const usesCorosync = cib !== undefined && haCf === undefined;
+  return usesCorosync && isKnown ? [{ use: 'heartbeat', ofServers, at: input.mainFile }] : [];
 }
 
 function heartbeatHints(input: Input, servers: Servers): Hint[] {

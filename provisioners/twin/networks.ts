@@ -7,12 +7,14 @@ import { hostEntriesOf } from '../../lab/own-cluster/formats/hosts.ts';
 import { corosyncOf } from '../../lab/own-cluster/nodes.ts';
 import { resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';
 import type { Option } from '../../lab/own-cluster/source.ts';
+import type { Reliance } from '../../lab/results/cluster/twin-facts.ts';
 import { hasSharedData, hasStorageHelper, helpersOf, keepsNoData, type Helper } from './helpers.ts';
 import { resolved } from './hosts-file.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { commonPrefix, takeAddress } from './ipv4.ts';
 import { networkHints, type Hint } from './network-hints.ts';
 import type { Servers } from './servers.ts';
+import { onNetworkFault } from './occasions.ts';
 
 export interface Network {
   /** The first network, which the clients are on, is called `cluster`. */
@@ -115,6 +117,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
       group[0]?.at ?? input.mainFile,
       `A virtual switch carries ${carried}: ${nic}, ${servers.map(({ node }, s) => `${node} ${addresses[s] ?? ''}/${prefix}`).join(', ')}.`,
       'routine',
+      ...networkReliances(group, nic, input),
     );
     return {
       name: n === 0 ? 'cluster' : `network${n + 1}`,
@@ -155,6 +158,17 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
     hosts,
     taken,
   };
+}
+
+/** A network fault depends on which traffic shares a card, and on whether that card has a spare. */
+function networkReliances(group: readonly Hint[], nic: string, input: Input): Reliance[] {
+  const isGuessed = ({ use, nic: card, address, ofPeer, ofServers = [] }: Hint): boolean =>
+    use === 'heartbeat' &&
+    card === undefined &&
+    ![address, ofPeer, ...ofServers].some((each = '') => isIPv4(resolved(input, each)));
+  const guess: Reliance = { what: "lab's guess at the network of the heartbeats", when: onNetworkFault };
+  const singleCard: Reliance = { what: 'a single card', instead: nic, when: onNetworkFault, isHarsher: true };
+  return [...(group.some(isGuessed) ? [guess] : []), ...(/^(?:bond|team)/.test(nic) ? [singleCard] : [])];
 }
 
 /**

@@ -11,6 +11,7 @@ import type { Input } from './input.ts';
 import type { Layout } from './layout.ts';
 import { isSelfContained } from './real-agents.ts';
 import { programOf } from './services/known-service.ts';
+import { onActionOf } from './occasions.ts';
 
 /**
  * Returns the unit of the daemon that stands in for the user's application. It stores the clients' records.
@@ -49,7 +50,8 @@ export function reportIfReplaced(layout: Layout, resource: Resource): boolean {
   const does = unit
     ? `is replaced by a script that starts and stops ${unit}.service`
     : 'is not installed in the twin, so its stand-in does nothing';
-  layout.addCaveat(resource.at, `${resource.type} ${does}.`);
+  const dummy = { what: 'a dummy', instead: resource.type, when: onActionOf(resource) };
+  layout.addCaveat(resource.at, `${resource.type} ${does}.`, ...(unit === undefined ? [dummy] : []));
   return true;
 }
 
@@ -142,7 +144,12 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
           kindOf(resource) === 'other'
             ? advice
             : `Debian's ${resource.type} runs instead of your copy; to run yours, add the resource to twin.keep in lab.yaml.`;
-        layout.addCaveat(resource.at, caveat);
+        const reliance = {
+          what: `Debian's ${resource.type}`,
+          instead: 'your copy',
+          when: onActionOf(resource),
+        };
+        layout.addCaveat(resource.at, caveat, ...(kindOf(resource) === 'other' ? [] : [reliance]));
         return [];
       }),
   );

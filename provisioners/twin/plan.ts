@@ -12,6 +12,7 @@ import { mountPointsOf } from './layout.ts';
 import { machinesSection } from './machines.ts';
 import { clusterLog } from './manager.ts';
 import { ownScriptSteps } from './own-scripts.ts';
+import { prepareScriptFolders } from './script-folders.ts';
 import { ensureTargetsServe } from './services/iscsi-targets.ts';
 import { storageSection } from './storage-steps.ts';
 import { minorsOf, drbdResourcesFor } from './storage.ts';
@@ -27,6 +28,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
   const prepared = [
     ...twinServices.flatMap((service) => service.prepare?.(design, settings) ?? []),
     ...testedServices.flatMap((each) => each.clientSetup.preparation ?? []),
+    prepareScriptFolders(design),
   ];
   const tickleFolders = resourcesOf(design.configuration, 'portblock').flatMap((resource) => {
     const folder = valueOf(resource.params, 'tickle_dir');

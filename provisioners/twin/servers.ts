@@ -8,6 +8,7 @@ import { managerOf } from '../../lab/own-cluster/resources.ts';
 import { isSameNode, nodeLists, shortName } from '../../lab/own-cluster/nodes.ts';
 import { firstLineOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
+import { always } from './occasions.ts';
 
 export interface Server {
   /** Its name in commands and reports: the host name in lower case, without the domain. */
@@ -63,7 +64,11 @@ export function serversOf({ configurations }: OwnCluster, input: Input): Servers
       const owner = configurations.find(({ folder }) => file.startsWith(`${folder}/`)) ?? serverFiles;
       const caveat = `The files of ${host} lack ${basename(file)}, so the twin gives it this one. Check that the real server has it.`;
       const isNeeded = !neededOnce.includes(kind) && (kind !== 'drbd' || n < 2);
-      if (owner !== serverFiles && isNeeded) input.addCaveat(firstLineOf(file), caveat);
+      if (owner !== serverFiles && isNeeded)
+        input.addCaveat(firstLineOf(file), caveat, {
+          what: `files that ${host} got from another server`,
+          when: always,
+        });
     }
     return {
       node: `${names[n] ?? ''}${new Set(names).size < names.length ? `-${n + 1}` : ''}`,

@@ -20,6 +20,7 @@ import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
 import { serverNamed } from './servers.ts';
 import { usualDiskMib } from './storage.ts';
+import { timersOf } from './timers.ts';
 import { asWrittenSetting, tunablesOf, withDefault } from './tunables.ts';
 import { quotableScripts } from './own-scripts.ts';
 import { changedTunables, citableLines, settingLines } from './tuned-files.ts';
@@ -68,12 +69,17 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
    */
   const standIns = (values: Settings): StandIn[] => {
     const found = new Map<string, StandIn>();
-    const reporting = designOf(cluster, options, ({ file, line }, text, weight) =>
-      found.set(
+    const reporting = designOf(cluster, options, ({ file, line }, text, ...weights) => {
+      const reliances = weights.filter((each) => each !== 'routine');
+      const standIn: StandIn = {
+        file,
+        line,
         text,
-        found.get(text) ?? { file, line, text, ...(weight === 'routine' && { isRoutine: true }) },
-      ),
-    );
+        ...(weights.includes('routine') && { isRoutine: true }),
+        ...(reliances.length > 0 && { reliances }),
+      };
+      if (!found.has(text)) found.set(text, standIn);
+    });
     sectionsOf(reporting, values, { authkeys: 'none' });
     return [...found.values()];
   };
@@ -91,6 +97,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
       ...(disk === 'a shared disk' && { sharedDisk: true }),
       ...(disk === 'no disk' && { noDisk: true }),
       standIns: standIns(values),
+      timers: timersOf(design, values),
       lines,
       statements: citableLines(cluster.configurations),
       definitions: definitionsOf(design),
@@ -147,7 +154,8 @@ function definitionsOf({ configuration }: Design): TwinFacts['definitions'] {
   );
 }
 
-function settingsOf({ configuration, servers, testedServices, storage }: Design): Setting[] {
+function settingsOf(design: Design): Setting[] {
+  const { configuration, servers, testedServices, storage } = design;
   const volumes = Math.max(1, storage.devices.filter(({ logical }) => logical !== undefined).length);
   const databases = resourcesOf(configuration, 'mariadb', 'postgresql').length;
   const settings = [
@@ -160,7 +168,7 @@ function settingsOf({ configuration, servers, testedServices, storage }: Design)
     ).values(),
     withDefault(sizeSetting(usualDiskMib), usualDiskMib * volumes * (1 + databases)),
     withDefault(writeIntervalSetting, testedServices[0].clientSetup.records === undefined ? 100 : 250),
-    agentsSetting,
+    agentsSetting(design),
     ...additionsOf(configuration),
   ];
   const tunablesByServer = servers.map((each) => tunablesOf(each.configuration));

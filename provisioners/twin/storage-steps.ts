@@ -7,7 +7,7 @@ import type { Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
-import { bootScriptSteps } from './boot-script.ts';
+import { bootScriptSteps, managerUnits } from './boot-script.ts';
 import type { Layout } from './layout.ts';
 import { createGroupCommands, lvmConfSteps } from './lvm/steps.ts';
 import { volumeGroupsOf } from './lvm/volume-groups.ts';
@@ -90,10 +90,6 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
     ],
   };
 }
-
-const managerUnits = ['drbd', 'heartbeat', 'keepalived', 'corosync', 'sbd', 'pacemaker']
-  .map((name) => `${name}.service`)
-  .join(' ');
 
 function drbdSteps({ storage }: Layout, settings: Settings): PlanStep[] {
   const nodes = storage.dataServers.map(({ node }) => node);

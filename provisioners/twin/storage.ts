@@ -17,6 +17,7 @@ import type { Networks } from './networks.ts';
 import { fileSystemTypes } from './real-agents.ts';
 import type { Server, Servers } from './servers.ts';
 import { lunsOf } from './services/iscsi-luns.ts';
+import { always } from './occasions.ts';
 
 export interface Storage {
   /** The servers with access to the data: the two with a DRBD replica, or all servers if there is no DRBD. */
@@ -95,6 +96,7 @@ export function storageOf(
     input.addCaveat(
       refusedBy84.at,
       'These files are for DRBD 9. The twin has DRBD 8.4, so they are converted to its syntax.',
+      { what: 'DRBD 8.4', instead: 'DRBD 9', when: always },
     );
   const mounts = mountsOf(input);
   const used = [
@@ -137,6 +139,8 @@ export function storageOf(
       first.at,
       `Small, empty files replace the disks ${[...disks].join(', ')}; drbd.size sets their size.`,
       'routine',
+      { what: 'small, empty disks', when: { causes: ['waits-for-resync', 'resync'] } },
+      { what: 'small, empty disks', when: { events: ['mounted'], hasMaxStall: true } },
     );
   return {
     dataServers,
@@ -269,6 +273,7 @@ function addedResources(
     addCaveat(
       at,
       `The files do not define the DRBD resource ${plainWord(name, 'the name', at)}; the twin adds it, with no resource-specific options.`,
+      { what: `default options for the DRBD resource ${name}`, when: always },
     );
     const numbered = numbers.length > 0 ? numbers : [{ number: 0, minor: 100 + n }];
     const volumes = numbered.map((one) => ({

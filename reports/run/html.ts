@@ -16,6 +16,7 @@ import {
 import { holderSection } from './html/lanes.ts';
 import { renderPage, nonBreaking, verdictBadge, wallTime } from '../shared/page.ts';
 import { headingOf, isFromSteps } from './heading.ts';
+import { provisoSentences } from './provisos.ts';
 import { cautionsOf } from './explain.ts';
 import { measurementSection } from './html/measurement.ts';
 import { shortSeconds } from '../../lab/results/figures.ts';
@@ -62,7 +63,7 @@ function header(record: RunRecord): Html {
 <p class="what">${verdictBadge(verdict)} ${name}</p>
 <h1>${nonBreaking(first, record.faults[0]?.name)}</h1>
 ${more !== '' && h`<p class="also">${nonBreaking(more)}</p>`}
-${detail.length > 0 && h`<pre class="more" tabindex="0">${detail.join('\n')}</pre>`}
+${provisoSentences(record).map((text) => h`<p class="also">${nonBreaking(text)}</p>`)}${detail.length > 0 && h`<pre class="more" tabindex="0">${detail.join('\n')}</pre>`}
 ${
   notPassed.length > 0 &&
   h`<ul class="against">${notPassed.map(

@@ -21,6 +21,7 @@ import {
 import { differenceLines, inspectionViewsOf } from './differences.ts';
 import { headingOf } from './heading.ts';
 import { loadLines } from './load.ts';
+import { provisoSentences } from './provisos.ts';
 import { remediesOf } from '../../lab/advice/remedies.ts';
 import { excerptLines } from './excerpts.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
@@ -165,6 +166,7 @@ function headLines(record: RunRecord, { width, paint }: Screen, withMessages: bo
     `${paint(verdictStyle[verdict], label)}  ${paint('bold', name)}`,
     ...moreOfName.map((line) => ' '.repeat(label.length + 2) + paint('bold', line)),
     ...[first, rest.join(' ')].filter(Boolean).flatMap((text) => wrap(text, width)),
+    ...provisoSentences(record).flatMap((text) => wrap(text, width)),
     ...brokenDetail(record).flatMap((line) => hanging('  ', line, width)),
     ...(['fail', 'unknown'] as const).flatMap((each) => {
       const names = summarised.filter((check) => check.verdict === each).map(({ name }) => name);

@@ -27,6 +27,7 @@ import { storiesOf } from './story.ts';
 import { harmSentences, sentence, twoActiveSeconds } from './harm-sentences.ts';
 import { healthyStatusSentence, onAndOffSentence } from './client-answers.ts';
 import { loadSentences } from './load.ts';
+import { provisoSentences } from './provisos.ts';
 import { limitSentence, stallSentences } from './stall-sentences.ts';
 import { takeoverSentence } from './measurement.ts';
 import { isOverLimit, failedStallCheck, mainOutage, stallChecks } from '../../lab/explain/main-outage.ts';
@@ -49,7 +50,7 @@ export function countVerdicts(records: readonly Judged[]): Record<Verdict, numbe
  * test setup broke.
  */
 export function verdictSentence(record: RunRecord): string {
-  return [...verdictSentences(record), ...loadSentences(record)].join(' ');
+  return [...verdictSentences(record), ...provisoSentences(record), ...loadSentences(record)].join(' ');
 }
 
 /**

@@ -69,7 +69,8 @@ describe('hard-halt on twins [long]', () => {
     );
     const [original, collected] = await Promise.all(
       [example('heartbeat-nfs'), join(workFolder, 'my-cluster')].map(async (path) => {
-        const { stdout, stderr } = await lab('plan', path, '--json');
+        // The collected files show Debian 12, for which the twin would keep the packaged agents.
+        const { stdout, stderr } = await lab('plan', path, '--json', '--set', 'agents=corrected');
         expect(stdout, stderr).not.to.equal('');
         const { settings, sections } = JSON.parse(stdout) as Plan;
         const files = sections
@@ -79,7 +80,9 @@ describe('hard-halt on twins [long]', () => {
               ? step.nodes.map((node) => `${node} ${step.path}\n${step.content}`)
               : [],
           );
-        const problems = (await problemsOf(path)).map((each) => each.split(' ')[0]);
+        const problems = (await problemsOf(path))
+          .map((each) => each.split(' ')[0])
+          .filter((id) => id !== 'packaged-bug');
         return { settings, files: [...new Set(files)].sort(), problems };
       }),
     );

@@ -25,6 +25,8 @@ export interface FenceBehaviour {
   logsIn?: boolean;
   /** The device reports success without switching anything; with `logsIn`, only if the login fails. */
   pretends?: boolean;
+  /** The network card over which the device is reached. It fails while that card has no link. */
+  link?: string | undefined;
 }
 
 /**
@@ -32,9 +34,13 @@ export interface FenceBehaviour {
  * devices.
  */
 export function fenceBehaviourLine(device: string, behaviour: FenceBehaviour): string {
-  const words = Object.entries(behaviour).flatMap(([name, value]) =>
-    Number(value) > 0 ? `${name}=${Number(value)}` : [],
-  );
+  const { link, ...figures } = behaviour;
+  const words = [
+    ...Object.entries(figures).flatMap(([name, value]) =>
+      Number(value) > 0 ? `${name}=${Number(value)}` : [],
+    ),
+    ...(link === undefined ? [] : [`link=${link}`]),
+  ];
   return `${[device, ...words].join(' ')}\n`;
 }
 

@@ -4,6 +4,7 @@ import type { Answers } from './ask/answers.ts';
 import { copiedLater } from './copied-later.ts';
 import { missingParts, unparsedParts } from './coverage.ts';
 import { differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
+import { loopbackName, packagedBug } from './corrected.ts';
 import { brokenChains } from './data/broken-chains.ts';
 import { asyncDatabases } from './data/own-replication.ts';
 import { earlyAcknowledgement, oneReplica } from './durability.ts';
@@ -36,6 +37,7 @@ import { auditElection } from './vrrp/audit-election.ts';
 const rules: readonly Rule[] = [
   ...[noFencing, sameController, skipsFencing, fenceDelayTooLong, fenceRace],
   ...[forcedPromotion, stopKeepsDisk, promotesStaleData, copiedLater],
+  ...[packagedBug, loopbackName],
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],

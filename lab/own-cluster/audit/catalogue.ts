@@ -22,6 +22,14 @@ const entries = {
     scenario: 'fencing-race',
     source: 'pacemaker-fenced(7), pcmk_delay_base',
   },
+  'packaged-bug': {
+    finds: "the cluster meets a bug in one of Debian's agents or units, which a twin may correct",
+    source: 'runs of twins with agents=packaged; ClusterLabs/resource-agents, pull request 1924',
+  },
+  'loopback-name': {
+    finds: 'a name that Corosync uses resolves to the loopback network, which a twin corrects',
+    source: 'corosync.conf(5), ringX_addr; hosts(5)',
+  },
   'forced-promotion': {
     finds: 'a keepalived script promotes DRBD by force',
     scenario: 'stale-standby',

@@ -2,6 +2,57 @@ import { z } from 'zod';
 
 const place = { file: z.string(), line: z.int().positive() };
 
+/** Something that may happen in a run. All fields that are set must hold; with none, it holds for every run. */
+const Occasion = z.strictObject({
+  /** An event of one of these kinds, or with one of these labels, happens once the measurement has begun. */
+  events: z.array(z.string()).optional(),
+  /** That event is about one of these servers or resources. */
+  about: z.array(z.string()).optional(),
+  /** A fault of this sort is in effect at that event. Without `events`, such a fault is injected. */
+  fault: z.enum(['no-power', 'network', 'service']).optional(),
+  /** A client waits for one of these causes. */
+  causes: z.array(z.string()).optional(),
+  /** The user has set a limit for the stall. */
+  hasMaxStall: z.literal(true).optional(),
+});
+export type Occasion = z.infer<typeof Occasion>;
+
+/** A way in which a stand-in can decide a verdict. */
+const Reliance = z.strictObject({
+  /** A few words, e.g. `a dummy`. */
+  what: z.string(),
+  /** What it replaces, e.g. `backup`. */
+  instead: z.string().optional(),
+  when: Occasion,
+  /** It can turn a pass into a failure, rather than a failure into a pass. */
+  isHarsher: z.literal(true).optional(),
+});
+export type Reliance = z.infer<typeof Reliance>;
+
+/** A timer after which the cluster acts by itself. It belongs to the server on which it starts. */
+const ClusterTimer = z.strictObject({
+  /** The name of the setting. */
+  setting: z.string(),
+  seconds: z.number().positive(),
+  starts: Occasion,
+  /** The kinds or labels of the events that stop it, if they are about the same as `starts`. */
+  stoppedBy: z.array(z.string()),
+  /** An operator's command that contains this text stops it too. */
+  stoppedByCommand: z.string().optional(),
+});
+export type ClusterTimer = z.infer<typeof ClusterTimer>;
+
+/** A stand-in that a run has depended on, or a timer that was still running at its end. */
+export const Proviso = z.strictObject({
+  of: z.enum(['stand-in', 'timer']),
+  text: z.string(),
+  file: place.file.optional(),
+  line: place.line.optional(),
+  /** How much longer the timer had to run. */
+  secondsLeft: z.number().optional(),
+});
+export type Proviso = z.infer<typeof Proviso>;
+
 /**
  * A place where a twin differs from the user's cluster, because lab had to substitute something that it
  * cannot copy.
@@ -11,6 +62,8 @@ const StandIn = z.strictObject({
   text: z.string(),
   /** Nearly every twin has this stand-in, so the audit prints it only with `--json`. */
   isRoutine: z.literal(true).optional(),
+  /** How it can decide a verdict. The first entry that applies to a run counts. */
+  reliances: z.array(Reliance).optional(),
 });
 export type StandIn = z.infer<typeof StandIn>;
 
@@ -45,6 +98,7 @@ export const TwinFacts = z.strictObject({
   /** The cluster stores no data at all. */
   noDisk: z.literal(true).optional(),
   standIns: z.array(StandIn),
+  timers: z.array(ClusterTimer).optional(),
   /** The line of each setting, by its name. */
   lines: z.record(z.string(), SettingLine),
   /** Additional lines of the files, which reports may cite: rules, scripts and timers. */

@@ -11,6 +11,7 @@ import { serviceReturns } from '../../checks/service-returns.ts';
 import { serviceStays } from '../../checks/service-stays.ts';
 import { stallWhenOwed } from '../../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../../checks/stall-within-budget.ts';
+import { provisosOf } from '../../explain/provisos.ts';
 import { withPhases } from '../../explain/phases.ts';
 import { lossOf, maxStallIn, onlyConnects, type CheckResult, type RunRecord } from '../../results/record.ts';
 import { stallsOutside } from '../../results/clients/stalls-outside-windows.ts';
@@ -47,7 +48,12 @@ export function judgeRun(
   const timeout = record.events.find(({ kind }) => kind === 'not-recovered')?.text;
   if (timeout !== undefined && overall(runResults, null) === 'pass') runResults.push(endedEarly(timeout));
   const results = [...runResults, ...judgeServices(record, runResults)];
-  return { ...record, checks: results, verdict: overall(results, record.broken) };
+  return withProvisos({ ...record, checks: results, verdict: overall(results, record.broken) });
+}
+
+function withProvisos({ restsOn: earlier, ...record }: RunRecord): RunRecord {
+  const restsOn = provisosOf(record);
+  return restsOn.length === 0 ? record : { ...record, restsOn };
 }
 
 /** A failure of one of these checks is harm that has happened, however the scenario ends afterwards. */

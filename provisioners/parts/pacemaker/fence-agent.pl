@@ -100,6 +100,12 @@ sub accepts_logins {
     return ($greeting // '') =~ /^SSH-/;
 }
 
+sub has_link {
+    my ($card) = @_;
+    open my $carrier, '<', "/sys/class/net/$card/carrier" or return 0;
+    return (<$carrier> // '') eq "1\n";
+}
+
 # Lines such as "ipmi1 actSeconds=5 fails=1" make it as slow or as broken as a real device. * stands for every device.
 my %behaviour;
 for my $path ($option{settings} // '/etc/lab-fence', glob '/run/lab-fence-*') {
@@ -131,7 +137,7 @@ fail("$action of which server? port= names it") unless defined $node and $node =
 sleep $1 if $action =~ /^(?:off|reboot)$/ and ($option{delay} // 0) =~ /^([1-9][0-9]*)/;
 %behaviour = () if $action eq 'status';
 my $actSeconds = $action eq 'on' ? 0 : $behaviour{actSeconds} // 0;
-if ($behaviour{fails}) {
+if ($behaviour{fails} or defined $behaviour{link} and not has_link($behaviour{link})) {
     sleep $actSeconds;
     fail('the device does not respond');
 }

@@ -63,7 +63,7 @@ export function powerSwitchDelays(settings: Settings): FenceDelay[] {
 export function standInFor(device: FenceDevice): string {
   const { type } = device;
   const texts: Record<FenceMethod, string> = {
-    power: `the lab's power switch replaces ${type}, with your delays. It needs no network, and takes fence.actSeconds.`,
+    power: `the lab's power switch replaces ${type}, with your delays. It takes fence.actSeconds, and needs no power.`,
     storage: `the lab's power switch replaces ${type}, which would leave the server running.`,
     login: `the lab's power switch replaces ${type}. Like that, it cannot stop a server that does not accept a login.`,
     'crash-dump': 'twins write no crash dumps, so this device fails.',

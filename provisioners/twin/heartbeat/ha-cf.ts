@@ -2,10 +2,13 @@ import { optionOf, sourcesOf, valueOf, type Option } from '../../../lab/own-clus
 import type { Settings } from '../../../lab/stack.ts';
 import { serialPort } from '../../parts/heartbeat/heartbeat-media.ts';
 import { standInFor } from '../fencing/power-switch.ts';
+import { fenceReliances } from '../fencing/reliances.ts';
+import type { Weight } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import type { Server } from '../servers.ts';
 import { changedTunables, tunedText } from '../tuned-files.ts';
 import { fenceDeviceOf } from './fence-device.ts';
+import { always } from '../occasions.ts';
 
 /** The ha.cf of one server while it is being adapted. */
 interface Draft {
@@ -44,13 +47,22 @@ function startingLines(
 ): string[] {
   const [source] = sourcesOf(configuration, 'ha.cf');
   if (source !== undefined) return tunedText(source, configuration, settings).trimEnd().split('\n');
-  addCaveat(mainFile, 'There is no ha.cf; heartbeat uses its defaults.');
+  addCaveat(mainFile, 'There is no ha.cf; heartbeat uses its defaults.', {
+    what: 'a ha.cf that lab has generated',
+    when: always,
+  });
   return [`bcast ${networks.all[0].nic}`];
 }
 
-function replace({ at }: Option, line: string, why: string, { lines, layout }: Draft): void {
+function replace(
+  { at }: Option,
+  line: string,
+  why: string,
+  { lines, layout }: Draft,
+  ...weights: Weight[]
+): void {
   lines[at.line - 1] = line;
-  layout.addCaveat(at, why);
+  layout.addCaveat(at, why, ...weights);
 }
 
 function adaptOption(option: Option, draft: Draft): void {
@@ -59,17 +71,26 @@ function adaptOption(option: Option, draft: Draft): void {
   if (name === 'ucast') pointToPeer(option, draft);
   if (name === 'serial' && value !== serialPort)
     replace(option, `serial ${serialPort}`, `The serial line is ${serialPort}.`, draft);
-  if (name === 'watchdog') draft.layout.addCaveat(at, "The watchdog is the kernel's softdog.");
+  if (name === 'watchdog')
+    draft.layout.addCaveat(at, "The watchdog is the kernel's softdog.", {
+      what: 'a software watchdog',
+      when: { events: ['reset-itself'] },
+    });
   if (name === 'respawn' && !/\/(?:ipfail|dopd)$/.test(program))
-    replace(option, '', `The twin does not run ${program}.`, draft);
+    replace(option, '', `The twin does not run ${program}.`, draft, {
+      what: `heartbeat without ${program}`,
+      when: always,
+    });
   if (name === 'logfacility' && value === 'none')
     replace(option, '', 'heartbeat also logs to syslog.', draft);
   if (name.startsWith('stonith')) draft.lines[at.line - 1] = '';
 }
 
-/** If both servers have the same file, its ucast line names the peer on only one of them. */
+/** If the user gave one file for both servers, its ucast line names the peer on only one of them. */
 function pointToPeer(option: Option, draft: Draft): void {
   const { layout, server, peer, options } = draft;
+  const [one, other] = layout.servers.map(({ configuration }) => sourcesOf(configuration, 'ha.cf')[0]?.file);
+  if (one !== other) return;
   const [card = ''] = option.value.split(' ');
   const address = layout.networks.all.find(({ nic }) => nic === card)?.addresses[peer] ?? '';
   if (options.some(({ name, value }) => name === 'ucast' && value === `${card} ${address}`)) return;
@@ -78,6 +99,7 @@ function pointToPeer(option: Option, draft: Draft): void {
     `ucast ${card} ${address}`,
     `On ${server.node}, this line is changed to point to the peer: ${address}.`,
     draft,
+    { what: `a ucast line that lab has changed for ${server.node}`, when: always },
   );
 }
 
@@ -85,7 +107,7 @@ function addFenceDevice({ layout, server, peer, lines }: Draft): void {
   const device = fenceDeviceOf(server);
   if (device === undefined) return;
   lines.push(`stonith_host * external/lab ${layout.servers[peer].node}`);
-  layout.addCaveat(device.at, `stonith: ${standInFor(device)}`);
+  layout.addCaveat(device.at, `stonith: ${standInFor(device)}`, ...fenceReliances(device, [...layout.nodes]));
 }
 
 function addMissingOptions({ layout, options, lines }: Draft): void {
@@ -108,6 +130,7 @@ function replaceLegacyFailback({ layout, server, settings, options, lines }: Dra
   layout.addCaveat(
     failback?.at ?? layout.mainFile,
     'auto_failback is on instead of legacy, because heartbeat ignores hb_standby in legacy mode.',
+    { what: 'auto_failback on', instead: 'legacy', when: { events: ['standby-requested'] } },
   );
 }
 

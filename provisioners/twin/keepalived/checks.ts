@@ -17,6 +17,9 @@ export interface ReplacedCheck {
   /** The command or the process that is checked instead. */
   value: string;
   caveat: string;
+  /** The replacement and the original, each in a few words. */
+  what: string;
+  instead: string;
 }
 
 /** Units and processes that every server of a twin runs. */
@@ -42,6 +45,8 @@ function replacedScript(
     keyword: 'script',
     value,
     caveat,
+    what: value === '/bin/true' ? 'a check that always passes' : 'a simpler check',
+    instead: name,
   });
   if (layout.serviceType.protocol === 'records' && keepsNoData(layout.configuration))
     return replacedBy(
@@ -69,7 +74,8 @@ function replacedProcesses(layout: Layout, { lines }: Keepalived): ReplacedCheck
     const [, path] = /(?:^|\{)\s*process\s+"?([^\s"}]+)/.exec(text) ?? [];
     if (path === undefined || isInTwin(layout, { kind: 'process', name: basename(path) })) return [];
     const caveat = `The twin does not run the process ${path}, so keepalived tracks itself instead.`;
-    return { at, keyword: 'process', value: 'keepalived', caveat };
+    const what = 'a check that always passes';
+    return { at, keyword: 'process', value: 'keepalived', caveat, what, instead: `that of ${path}` };
   });
 }
 

@@ -14,6 +14,7 @@ import { unitOf, reportIfReplaced } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { tunedText } from '../tuned-files.ts';
 import { replacedChecks, type ReplacedCheck } from './checks.ts';
+import { always } from '../occasions.ts';
 
 /** How much lower the second server's priority is set if the user gave only one keepalived.conf. */
 const priorityGap = 10;
@@ -60,7 +61,11 @@ function hasOneFile([one, other]: Layout['servers']): boolean {
 export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
   const { servers, nodes, mainFile, addCaveat } = layout;
   const hasDrbd = layout.storage.resources.length > 0;
-  if (hasDrbd) addCaveat(mainFile, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
+  if (hasDrbd)
+    addCaveat(mainFile, 'DRBD comes up as a secondary at boot, without waiting for its peer.', {
+      what: 'a DRBD that the twin brings up at boot',
+      when: { causes: ['start-after-boot', 'no-server'] },
+    });
   return [
     ...servers.flatMap((server) => [
       file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings)),
@@ -108,7 +113,8 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
   });
   const copied = configuration.sources.filter(({ kind }) => kind === 'verbatim');
   const checks = replacedChecks(layout, server);
-  for (const { at, caveat } of checks) layout.addCaveat(at, caveat);
+  for (const { at, caveat, what, instead } of checks)
+    layout.addCaveat(at, caveat, { what, instead, when: always });
   const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) => {
     const check = checks.find(({ at }) => placeText(at) === placeText(line.at));
     return check === undefined ? line.text : withCheck(line.text, check);
@@ -118,6 +124,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
   layout.addCaveat(
     layout.mainFile,
     `${server.node} gets the same keepalived.conf, as BACKUP with a lower priority.`,
+    { what: `a keepalived.conf that lab has derived for ${server.node}`, when: always },
   );
   const options = configuration.keepalived?.instances[0]?.options;
   const [own, peer] = ['unicast_src_ip', 'unicast_peer'].map((name) => valueOf(options, name));

@@ -6,6 +6,7 @@ import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { lvmSettingsOf, settingNamed, type LvmSetting } from './lvm-conf.ts';
 import type { VolumeGroup } from './volume-groups.ts';
+import { onActionOf } from '../occasions.ts';
 
 const volumeList = 'activation/volume_list';
 const systemIdSource = 'global/system_id_source';
@@ -58,6 +59,7 @@ function assumedSettings({ addCaveat }: Layout, groups: readonly VolumeGroup[]):
     addCaveat(
       resource.at,
       `Your files lack lvm.conf, so the twin sets the ${needed} that ${resource.id} needs.`,
+      { what: `the ${needed} that lab has put into lvm.conf`, when: onActionOf(resource) },
     );
   }
   const tagged = groups.find(({ access }) => access === 'tagging');

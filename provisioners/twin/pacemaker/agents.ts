@@ -3,18 +3,21 @@ import { fenceMethodOf } from '../../../lab/own-cluster/fence-agents.ts';
 import { isSbdDevice } from '../../../lab/own-cluster/fencing.ts';
 import { kindOf, isPromotable, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import type { Element } from '../../../lab/own-cluster/tools/element.ts';
+import type { Reliance } from '../../../lab/results/cluster/twin-facts.ts';
 import { setAgent } from '../../parts/pacemaker/pacemaker-cib.ts';
 import { kdumpSeconds, standInFor } from '../fencing/power-switch.ts';
+import { fenceReliances } from '../fencing/reliances.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { runsUnchanged, unitOf } from '../own-scripts.ts';
-import { ocfAgents, sbdAgents, watchdogAgent } from '../real-agents.ts';
+import { iscsiImplementations, ocfAgents, sbdAgents, watchdogAgent } from '../real-agents.ts';
 import { dataFolderOf, postgresPrograms } from '../services/database-servers.ts';
 import { implementationOf } from '../services/iscsi-implementation.ts';
 import { sbdDisks } from '../shared-disks.ts';
-import { powerSwitchParams } from './fence-devices.ts';
+import { powerSwitchParams, targetsOf } from './fence-devices.ts';
 import { pairsOf, removePairs, setPairs } from './pairs.ts';
 import { programOf } from '../services/known-service.ts';
+import { onActionOf, onTakeover } from '../occasions.ts';
 
 /** Parameters of DRBD's agent that the twin removes, because they refer to the user's system. */
 const siteSpecificDrbdParams = /^(?:drbdconf|require_drbd_module_version\w*)$/;
@@ -42,6 +45,8 @@ interface Adaptation {
   translated?: readonly string[];
   /** Set if nearly every twin has this change. */
   weight?: 'routine' | undefined;
+  /** When the change can decide a verdict. By default it can if the resource has lost a parameter. */
+  reliances?: Reliance[];
 }
 
 /**
@@ -51,13 +56,23 @@ interface Adaptation {
 export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
   if (runsUnchanged(layout, resource) || resource.agent === watchdogAgent) return;
   const before = pairsOf(primitive);
-  const { notes, reason, translated = [], weight } = adapt(layout, resource, primitive);
+  const { notes, reason, translated = [], weight, reliances } = adapt(layout, resource, primitive);
   const after = pairsOf(primitive);
   const lost = [...before.keys()].filter(
     (name) => after.get(name) !== before.get(name) && !translated.includes(name),
   );
   if (lost.length > 0) notes.push(`the twin does not use your ${lost.join(', ')}, because ${reason}.`);
-  for (const note of notes) layout.addCaveat(resource.at, `${resource.id}: ${note}`, weight);
+  const when = isSbdDevice(resource) ? { events: ['fence-confirmed'] } : onActionOf(resource);
+  const ofLost = lost.length === 0 ? [] : [{ what: `${resource.id} without your ${lost.join(', ')}`, when }];
+  for (const [n, note] of notes.entries()) {
+    const own = n === 0 ? (reliances ?? ofLost) : [];
+    layout.addCaveat(
+      resource.at,
+      `${resource.id}: ${note}`,
+      ...(weight === undefined ? [] : [weight]),
+      ...own,
+    );
+  }
 }
 
 function adapt(layout: Layout, resource: Resource, primitive: Element): Adaptation {
@@ -110,6 +125,10 @@ function usePowerSwitch(layout: Layout, resource: Resource, primitive: Element):
       ? [note, "the twin does not use 'provides', because a power switch cannot unfence."]
       : [note],
     weight: fenceMethodOf(resource) === 'power' && !unfences ? 'routine' : undefined,
+    reliances: fenceReliances(
+      resource,
+      targetsOf(layout, resource).map(({ node }) => node),
+    ),
     reason: 'it has no such device',
     translated: [...fenceTargetParams, ...(isKdump ? ['timeout'] : ['method', 'livedangerously'])],
   };
@@ -122,7 +141,8 @@ function usePlainAddress({ networks }: Layout, { type }: Resource, primitive: El
     type === 'azure-lb'
       ? `the address ${networks.service} replaces the load balancer. On your cluster, its health probes make stalls longer.`
       : 'IPaddr2 replaces the cloud agent. On your cluster, cloud API calls make stalls longer.';
-  return { notes: [note], reason: 'it runs in no cloud' };
+  const reliances = [{ what: 'a plain address', instead: type, when: onTakeover }];
+  return { notes: [note], reason: 'it runs in no cloud', reliances };
 }
 
 function useUnit(resource: Resource, primitive: Element, unit: string): Adaptation {
@@ -132,6 +152,7 @@ function useUnit(resource: Resource, primitive: Element, unit: string): Adaptati
   return {
     notes: kindOf(resource) === 'other' ? [] : notes,
     reason: 'it runs a unit, which has no parameters',
+    ...(kindOf(resource) === 'other' && { reliances: [] }),
   };
 }
 
@@ -141,6 +162,7 @@ function useDummy(resource: Resource, primitive: Element): Adaptation {
   return {
     notes: [`an agent that does nothing replaces ${resource.agent}.`],
     reason: 'it does not run this agent',
+    reliances: [{ what: 'a dummy', instead: resource.id, when: onActionOf(resource) }],
   };
 }
 
@@ -158,10 +180,14 @@ function useOcfAgent(layout: Layout, resource: Resource, primitive: Element, age
   removePairs(primitive, (name) => removed?.test(name) === true);
   if (kind === 'target' || kind === 'lun') {
     notes.push(...adaptIscsi(layout, resource, primitive, given));
+    const isOtherTarget = !iscsiImplementations.includes(given.get('implementation') ?? 'lio-t');
     return {
       notes,
       reason: 'its targets admit any initiator, without a password',
       translated: ['implementation'],
+      ...(isOtherTarget && {
+        reliances: [{ what: 'LIO', instead: given.get('implementation'), when: onActionOf(resource) }],
+      }),
     };
   }
   if (kind === 'mariadb' || kind === 'postgresql') notes.push(...adaptDatabase(layout, resource, primitive));
@@ -169,6 +195,8 @@ function useOcfAgent(layout: Layout, resource: Resource, primitive: Element, age
     notes,
     reason: 'it has its own paths, programs and accounts',
     translated: ['additional_parameters'],
+    // The stand-in for the database says so already.
+    ...((kind === 'mariadb' || kind === 'postgresql') && { reliances: [] }),
   };
 }
 

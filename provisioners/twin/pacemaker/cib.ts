@@ -25,6 +25,7 @@ import { adaptAgent } from './agents.ts';
 import { nodeIdOf } from './corosync.ts';
 import { fences, powerSwitchParams } from './fence-devices.ts';
 import { removePairs, setPairs } from './pairs.ts';
+import { always } from '../occasions.ts';
 
 /**
  * The constraint that makes the service start on the preferred server. It is deleted once the service runs.
@@ -90,6 +91,11 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   // Disable load-threshold: emulated machines always exceed it, and Pacemaker would then run fewer actions at
   // once.
   setPairs(section('crm_config'), { 'load-threshold': '0%' }, 'cluster_property_set');
+  layout.addCaveat(
+    layout.mainFile,
+    'load-threshold is off, so a busy server runs no fewer actions.',
+    'routine',
+  );
   const hasSbd = sbdOf(layout.configuration) !== undefined;
   // Pacemaker sets have-watchdog itself, but replacing the configuration would remove it.
   if (hasSbd) setPairs(section('crm_config'), { 'have-watchdog': 'true' }, 'cluster_property_set');
@@ -97,6 +103,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
     layout.addCaveat(
       layout.mainFile,
       "Fencing is on without a device, so the twin gets the lab's power switch.",
+      { what: 'a fence device that your files lack', when: always },
     );
     const device = setAgent(element('primitive', { id: 'lab-fence' }), 'stonith:fence_lab');
     section('resources').children.push(setPairs(device, powerSwitchParams(layout)));
@@ -205,10 +212,15 @@ function removeAlertsAndTemporaryState({ addCaveat, mainFile }: Layout, cib: Cib
   const removed = [
     ...removePairs(section('crm_config'), isTemporary, 'cluster_property_set'),
     ...section('nodes').children.flatMap((node) => removePairs(node, isTemporary)),
-    ...[...fenceConstraints, ...section('alerts').children.splice(0)].map((each) => attribute(each, 'id')),
+    ...fenceConstraints.map((each) => attribute(each, 'id')),
   ];
   for (const name of removed)
-    addCaveat(optionOf(cib.properties, name)?.at ?? mainFile, `${name} is left out.`);
+    addCaveat(optionOf(cib.properties, name)?.at ?? mainFile, `${name} is left out.`, {
+      what: `your configuration without ${name}`,
+      when: always,
+    });
+  for (const alert of section('alerts').children.splice(0))
+    addCaveat(mainFile, `${attribute(alert, 'id')} is left out.`);
 }
 
 /**
@@ -250,7 +262,10 @@ function addDrbd(layout: Layout, section: Section): void {
         `no resource promotes ${resource.name}, and twins run DRBD 8.4, which has no auto-promote`,
         'add a promotable clone of ocf:linbit:drbd in a copy of the files',
       );
-    layout.addCaveat(resource.at, `No resource promotes ${resource.name}, so the twin adds one.`);
+    layout.addCaveat(resource.at, `No resource promotes ${resource.name}, so the twin adds one.`, {
+      what: `a resource that lab has added to promote ${resource.name}`,
+      when: always,
+    });
     const monitors = ['Promoted', 'Unpromoted'].map((role, n) =>
       element('op', { id: `${primitive}-${role}`, name: 'monitor', role, interval: String(29 + n) }),
     );

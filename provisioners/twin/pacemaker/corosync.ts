@@ -113,6 +113,7 @@ function generatedConf(
   layout.addCaveat(
     obstacle?.at ?? layout.mainFile,
     `The twin generates a new corosync.conf with ${kept}, because ${obstacle?.text ?? ''}.`,
+    { what: 'a corosync.conf that lab has generated', when: { events: ['peer-dead'] } },
   );
   const paths = layout.networks.heartbeat;
   const nodes = layout.servers.map((server, s) => {

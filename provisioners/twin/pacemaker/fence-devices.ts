@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import { unfenceable } from '../../../lab/own-cluster/audit/fencing.ts';
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
@@ -11,6 +12,8 @@ import {
   powerSwitchDelays,
   succeedsOnDeadServer,
 } from '../fencing/power-switch.ts';
+import { resolved } from '../hosts-file.ts';
+import { isWithin } from '../ipv4.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
 import { fenceBehaviourLine } from '../../../lab/machines/fabric/fencing.ts';
@@ -30,7 +33,10 @@ export function fences(settings: Settings): boolean {
 }
 
 /** Returns the servers that a device can switch off; all servers if its parameters name none. */
-function targetsOf({ servers, configuration }: Layout, device: Resource | undefined): readonly Server[] {
+export function targetsOf(
+  { servers, configuration }: Layout,
+  device: Resource | undefined,
+): readonly Server[] {
   const named = ['pcmk_host_list', 'pcmk_host_map', 'hostlist', 'hostname', 'plug', 'port']
     .map((name) =>
       (valueOf(device?.params, name) ?? '')
@@ -63,16 +69,27 @@ export function powerSwitchParams(layout: Layout, device?: Resource): Record<str
  * Returns /etc/lab-fence, which sets, for each fence device, how long the lab's power switch takes and
  * whether it fails.
  */
-export function behaviourFile({ configuration }: Layout, settings: Settings): string {
+export function behaviourFile(layout: Layout, settings: Settings): string {
+  const { configuration } = layout;
   return [
     fenceBehaviourLine('*', commonBehaviour(settings)),
     ...resourcesOf(configuration, 'fence')
       .filter((device) => !isSbdDevice(device))
       .map((device) => {
         const isFailing = settings['fence.failing'] === device.id;
-        return fenceBehaviourLine(device.id, { ...behaviourOf(device), ...(isFailing && { fails: true }) });
+        return fenceBehaviourLine(device.id, {
+          ...behaviourOf(device),
+          link: cardTowards(layout, device),
+          ...(isFailing && { fails: true }),
+        });
       }),
   ].join('');
+}
+
+/** Returns the card over which the servers reach a device, if its address is in one of the twin's networks. */
+function cardTowards(layout: Layout, { params }: Resource): string | undefined {
+  const address = resolved(layout, valueOf(params, 'ip', 'ipaddr') ?? '');
+  return layout.networks.all.find((each) => isIPv4(address) && isWithin(each, address))?.nic;
 }
 
 /**

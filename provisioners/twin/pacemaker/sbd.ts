@@ -33,6 +33,7 @@ function reportUnusedOptions({ configuration, addCaveat }: Layout): void {
   addCaveat(
     unused[0].at,
     `The twin does not use these options of SBD: ${names}. It sets SBD up for its own watchdog and disks.`,
+    { what: `SBD without your ${names}`, when: { events: ['reset-itself'] } },
   );
 }
 
@@ -46,11 +47,16 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
   addCaveat(
     sbd.at,
     "The watchdog of SBD is the kernel's softdog. It always reboots, and cannot reset a server that is halted or frozen.",
+    {
+      what: 'a software watchdog that always reboots',
+      when: { events: ['reset-itself', 'fence-confirmed'] },
+    },
   );
   if (sbd.watchdog === undefined)
     addCaveat(
       sbd.at,
       `Your files do not include SBD's timeouts, so the twin uses the defaults. Add ${paths.length > 0 ? "the output of 'sbd -d <disk> dump' as sbd.txt" : '/etc/sysconfig/sbd'}.`,
+      { what: 'the default timeouts of SBD', when: { events: ['reset-itself', 'fence-confirmed'] } },
     );
   reportUnusedOptions(layout);
   const variables = (server: Configuration): string[] => [

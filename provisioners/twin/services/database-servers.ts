@@ -5,6 +5,7 @@ import { file, run } from '../../parts/guest/steps.ts';
 import { NoTwinError, plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import type { Preparation } from './service.ts';
+import { always, onActionOf } from '../occasions.ts';
 
 export function postgresPrograms({ system }: Layout): string {
   return `/usr/lib/postgresql/${system.databases.postgresql}/bin`;
@@ -42,6 +43,7 @@ export function dataFolderOf({ configuration, storage, addCaveat }: Layout, reso
   addCaveat(
     resource.at,
     `The files do not put the data of ${resource.id} on the replicated disk; the twin stores it in ${folder}.`,
+    { what: `the twin's choice to keep the data of ${resource.id} on the cluster's disk`, when: always },
   );
   return folder;
 }
@@ -54,6 +56,7 @@ export function prepareDatabase(layout: Layout, kind: 'mariadb' | 'postgresql'):
   layout.addCaveat(
     resource.at,
     `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit, unless the parameters of the resource turn that off. A large database takes longer to recover.`,
+    { what: "an empty database with lab's configuration", instead: resource.id, when: onActionOf(resource) },
   );
   const prepare = kind === 'mariadb' ? mariadb : postgresql;
   return prepare(layout, dataFolderOf(layout, resource), databasePort(resource));

@@ -29,7 +29,7 @@ export function ensureTargetsServe(layout: Layout, settings: Settings, hasBugs: 
     throw new NoTwinError(
       at,
       `Debian's iSCSITarget lets tgt admit no initiator, because ${id} has no allowed_initiators`,
-      `add --set ${id}.allowed_initiators=ALL, or leave out --set agents=packaged`,
+      `add --set ${id}.allowed_initiators=ALL, or --set agents=corrected`,
     );
   }
   const anyAddress = `0.0.0.0:${iscsiPort}`;

@@ -18,6 +18,7 @@ import type { Layout } from '../layout.ts';
 import type { Client } from '../client.ts';
 import { lunsOf, tgtFiles } from './iscsi-luns.ts';
 import { implementationOf } from './iscsi-implementation.ts';
+import { onTakeover } from '../occasions.ts';
 
 /** The size of the region of the shared LUN that each client uses. */
 const partMib = 16;
@@ -30,7 +31,10 @@ export function prepareIscsi(input: Input & { nodes: string[] }): Preparation {
   const files = tgtFiles(input).map((source) => {
     const text = source.text.replace(/^[ \t#]*(?:\w+user|initiator-\w+)\b.*/gm, '');
     if (text !== source.text)
-      input.addCaveat(firstLineOf(source.file), 'The targets accept any initiator, without a password.');
+      input.addCaveat(firstLineOf(source.file), 'The targets accept any initiator, without a password.', {
+        what: 'a target that admits any initiator',
+        when: onTakeover,
+      });
     return file(input.nodes, source.file.replace(/.*etc\/tgt\//, '/etc/tgt/'), text);
   });
   return {

@@ -28,17 +28,22 @@ import {
 } from './service.ts';
 import { differsBetweenFiles } from '../../../lab/results/implied-settings.ts';
 import { tunedText } from '../tuned-files.ts';
+import { onTakeover } from '../occasions.ts';
 
 const directory = `/mnt/${recordsFolder}`;
 
 export function prepareNfs(
-  { configuration, servers, nodes, system, addCaveat }: Layout,
+  { configuration, servers, nodes, addCaveat }: Layout,
   settings: Settings,
 ): Preparation {
   const [first] = resourcesOf(configuration, 'nfs', 'export');
   if (first === undefined) return { steps: [], initialData: [] };
   const isManaged = resourcesOf(configuration, 'nfs').length > 0;
-  if (!isManaged) addCaveat(first.at, 'No resource starts the NFS server, so all servers start it at boot.');
+  if (!isManaged)
+    addCaveat(first.at, 'No resource starts the NFS server, so all servers start it at boot.', {
+      what: 'an NFS server that the twin starts at boot',
+      when: onTakeover,
+    });
   // The target of /var/lib/nfs, if that is a symbolic link on the user's servers; otherwise empty.
   const linkTargets = sourcesOf(configuration, 'nfs-state').map(({ text }) => shellQuote(text));
   const exported = [...new Set(exportsOf(configuration).map(({ directory }) => shellQuote(directory)))];
@@ -77,9 +82,6 @@ export function prepareNfs(
       }),
       run(nodes, 'Prepare NFS', [
         ...mkdirCommands,
-        // Debian 13 has fsidd, which keeps a file in /var/lib/nfs open, so that the replicated disk could not
-        // be unmounted.
-        ...(system.release === 12 ? [] : ['systemctl disable fsidd.service']),
         // If /var/lib/nfs is a symbolic link on the user's servers, make it one in the twin too.
         // `initialData` fills its target.
         ...linkTargets.map((folder) => `mv /var/lib/nfs /var/lib/nfs.orig; ln -s ${folder} /var/lib/nfs`),

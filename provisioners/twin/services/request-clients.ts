@@ -14,6 +14,7 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { testDaemonUnit } from '../own-scripts.ts';
 import { firstMountPoint } from './mount-point.ts';
+import { always } from '../occasions.ts';
 
 const timeout = 'client.timeout';
 
@@ -129,6 +130,9 @@ export function recordClientSetup(layout: Layout, clients: Client[]): ClientSetu
     protocol === 'http'
       ? `The web server passes the clients' uploads to lab's test server, which stores them in ${folder}.`
       : `A small test server ${isManaged ? `takes the place of ${resource.id}` : 'runs on all servers'}, and stores the clients' records in ${folder}. Your service may take longer to start.`,
+    ...(protocol === 'http'
+      ? []
+      : [{ what: "lab's test server", instead: resource?.id ?? 'your service', when: always }]),
   );
   const service = { addresses: [networks.service] as const, port: protocol === 'http' ? 80 : port, uploads };
   return {
@@ -156,6 +160,7 @@ export function standInClientSetup(layout: Layout, clients: Client[]): ClientSet
   layout.addCaveat(
     (resource ?? layout.address).at,
     `A small test server ${resource === undefined ? 'runs on all servers' : `takes the place of ${resource.id}`}. Your service may take longer to start.`,
+    { what: "lab's test server", instead: resource?.id ?? 'your service', when: always },
   );
   return {
     ...connectionClientSetup({ ...layout, options: { port: firstPort } }, clients, false),

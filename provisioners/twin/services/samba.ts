@@ -10,6 +10,7 @@ import type { Layout } from '../layout.ts';
 import type { Client } from '../client.ts';
 import { clientsCanUse, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
 import { firstMountPoint } from './mount-point.ts';
+import { always } from '../occasions.ts';
 
 const settings: Setting[] = [
   {
@@ -33,6 +34,7 @@ export function sambaClientSetup(layout: Layout, clients: Client[]): ClientSetup
   addCaveat(
     (serviceType.resource ?? address).at,
     `The twin does not use your smb.conf. Linux clients write to a share at ${folder} with SMB 3; Windows reconnects differently.`,
+    { what: "lab's smb.conf and Linux clients", when: always },
   );
   const attach = (values: Settings): string =>
     `mountpoint -q /mnt || mount -t cifs //${networks.service}/${share} /mnt -o ip=${networks.service},vers=3.0,username=root,password=lab,${textSetting(values, 'smb.mount')},echo_interval=${numberSetting(values, 'smb.echoInterval')}`;

@@ -62,6 +62,7 @@ const cases: Record<string, [Files, ...string[]]> = {
     ),
     'stale-takeover! san.res:1',
     'wrong-device! crm.txt:7',
+    'packaged-bug crm.txt:4',
     'unwatched crm.txt:6',
     'not-checked crm.txt:1',
   ],

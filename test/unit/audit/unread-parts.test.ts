@@ -137,10 +137,12 @@ const cases: Record<string, [Files, RegExp, ...string[]]> = {
       'group san vg target lun addr',
     ),
     /iSCSI with a shared disk/,
+    'packaged-bug crm.txt:2',
   ],
   'a LUN on a multipath device': [
     lunOn('/dev/mapper/mpatha', 'group san target lun addr'),
     /iSCSI with a shared disk/,
+    'packaged-bug crm.txt:2',
   ],
   'a LUN of tgt on a shared disk': [
     {

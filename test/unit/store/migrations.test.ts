@@ -94,6 +94,13 @@ const known: Record<
     stalls: [155.607, 0.002],
     loss: 0,
   },
+  'schema-16-mutual-fencing': {
+    schema: 16,
+    verdict: 'pass',
+    judgedNow: 'fail',
+    stalls: [131.2, 0.001],
+    loss: 0,
+  },
 };
 
 describe('records of older releases', () => {

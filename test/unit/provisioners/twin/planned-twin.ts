@@ -1,12 +1,17 @@
 import { dirname } from 'node:path';
 import { parseConfig } from '../../../../lab/cli/labs/config.ts';
 import { twinFrom } from '../../../../lab/cli/load/load-twin.ts';
+import type { OwnCluster } from '../../../../lab/own-cluster/cluster.ts';
 import { collect } from '../../../../lab/own-cluster/input/collect.ts';
 import { readCluster } from '../../../../lab/own-cluster/read-cluster.ts';
 import type { Tools } from '../../../../lab/own-cluster/tools/sandbox.ts';
 import type { Settings } from '../../../../lab/stack.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import { folderWith, type Files } from '../../../own-clusters/files.ts';
+
+export async function clusterOf(tools: Tools, files: Files): Promise<OwnCluster> {
+  return await readCluster(await collect(folderWith(files)), tools);
+}
 
 /** Builds the twin of these files, and returns the parts of its plan as texts. */
 export async function plannedTwin(tools: Tools, files: Files, set: Settings = {}) {

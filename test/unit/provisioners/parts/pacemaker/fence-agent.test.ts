@@ -234,6 +234,10 @@ describe('fence_lab', () => {
       expect(await fenceByLogin('logsIn=1 pretends=1', '')).to.deep.equal([0]);
     });
 
+    it('fails if the card that leads to the device has no link', async () => {
+      expect(await fence('link=absent0')).to.deep.equal([1]);
+    });
+
     it('switches nothing if the device only pretends', async () => {
       expect(await fence('pretends=1')).to.deep.equal([0]);
     });

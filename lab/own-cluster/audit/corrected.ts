@@ -1,0 +1,49 @@
+// Finds what a twin would correct, so that a pass of the twin says nothing about it.
+import { hostEntriesOf } from '../formats/hosts.ts';
+import { peerNamesOf } from '../nodes.ts';
+import { hasBug, packagedBugs, type PackagedBug } from '../packaged-bugs.ts';
+import { versionOf } from '../versions.ts';
+import { finding, type AuditFinding, type Rule } from './finding.ts';
+
+export const packagedBug: Rule = (configuration) =>
+  Object.values(packagedBugs).flatMap((bug: PackagedBug) => {
+    const at = bug.placeIn(configuration);
+    const isAffected = at && hasBug(configuration, bug);
+    if (at === undefined || isAffected === false) return [];
+    const { releases, part, flaw, consequence, remedy } = bug;
+    // Without further evidence, assume the release that the twin would run.
+    const likelyRelease = parseInt(versionOf(configuration, 'Pacemaker') ?? '') >= 3 ? 13 : 12;
+    if (isAffected === undefined && !releases.includes(likelyRelease)) return [];
+    const system = `Debian ${releases.join(' or ')}`;
+    const isSure = isAffected === true;
+    return finding('packaged-bug', severityOf(bug, isSure), at, {
+      message: isSure
+        ? `On your release of Debian, ${part} ${flaw}.`
+        : `If your servers run ${system}, ${part} ${flaw}. The twin corrects that.`,
+      consequence,
+      remedy,
+      isNotReproducedByTwin: !isSure,
+    });
+  });
+
+function severityOf({ isFatal }: PackagedBug, isSure: boolean): AuditFinding['severity'] {
+  if (isFatal) return isSure ? 'serious' : 'warning';
+  return isSure ? 'warning' : 'note';
+}
+
+/** Finds a name that Corosync uses, and that /etc/hosts maps to the loopback network, as Debian's installer does. */
+export const loopbackName: Rule = (configuration) => {
+  return peerNamesOf(configuration).flatMap((name) => {
+    // The first line with a name counts.
+    const entry = hostEntriesOf(configuration).find(({ names }) =>
+      names.some((each) => each.toLowerCase() === name),
+    );
+    if (entry?.address.startsWith('127.') !== true) return [];
+    return finding('loopback-name', 'warning', entry.at, {
+      message: `Corosync finds a node by the name ${name}, which resolves to ${entry.address}. The twin corrects that.`,
+      consequence: 'Corosync binds to the loopback interface, and the servers do not see each other.',
+      remedy: 'Remove the name from this line, or write addresses into corosync.conf.',
+      isNotReproducedByTwin: true,
+    });
+  });
+};

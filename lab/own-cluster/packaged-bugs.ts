@@ -1,0 +1,149 @@
+import { basename } from 'node:path/posix';
+import type { Configuration, Resource } from './cluster.ts';
+import { managerOf, resourcesOf } from './resources.ts';
+import { sourcesOf, valueOf, type Place } from './source.ts';
+import { versionOf } from './versions.ts';
+
+/** A bug in a package of Debian, which a twin corrects unless the user's servers run that release. */
+export interface PackagedBug {
+  releases: readonly number[];
+  /** The part that has the bug, e.g. `portblock`. */
+  part: string;
+  /** Continues a sentence that begins with the part. */
+  flaw: string;
+  consequence: string;
+  remedy: string;
+  /** True if no client is ever served. */
+  isFatal: boolean;
+  /** Returns the line that makes the cluster meet the bug, if any. */
+  placeIn: (configuration: Configuration) => Place | undefined;
+}
+
+/** Returns the resources that run an agent as it is packaged. */
+function packaged(configuration: Configuration, type: string): Resource[] {
+  const hasOwnCopy = configuration.sources.some(({ file }) => basename(file) === type);
+  return resourcesOf(configuration).filter(
+    (each) => !hasOwnCopy && each.type === type && /^(?:ocf:)?heartbeat:/.test(each.agent),
+  );
+}
+
+const nfsWithSharedState = (configuration: Configuration): Resource | undefined =>
+  packaged(configuration, 'nfsserver').find(({ params }) => valueOf(params, 'nfs_shared_infodir'));
+
+const cannotMove = 'A planned move can fail, because the disk cannot be unmounted.';
+
+export const packagedBugs = {
+  portblock: {
+    releases: [12],
+    part: 'portblock',
+    flaw: 'does not find its own iptables rule',
+    consequence: 'The port stays closed, and no client can connect.',
+    remedy:
+      'Use the portblock of resource-agents 4.16 or newer. If you set tickle_dir, check that this folder exists.',
+    isFatal: true,
+    placeIn: (configuration) => packaged(configuration, 'portblock')[0]?.at,
+  },
+  portal: {
+    releases: [12, 13],
+    part: 'iSCSITarget',
+    flaw: 'does not create the default portal of LIO',
+    consequence: 'The target does not listen, and no client can log in.',
+    remedy: 'Set portals to the service address and its port.',
+    isFatal: true,
+    placeIn: (configuration) =>
+      packaged(configuration, 'iSCSITarget').find(
+        ({ params }) =>
+          (valueOf(params, 'implementation') ?? 'lio-t') === 'lio-t' &&
+          (valueOf(params, 'portals') ?? '0.0.0.0:3260') === '0.0.0.0:3260',
+      )?.at,
+  },
+  initiators: {
+    releases: [12, 13],
+    part: 'iSCSITarget',
+    flaw: 'lets tgt admit no initiator unless allowed_initiators is set',
+    consequence: 'No client can log in.',
+    remedy: 'Set allowed_initiators.',
+    isFatal: true,
+    placeIn: (configuration) =>
+      packaged(configuration, 'iSCSITarget').find(
+        ({ params }) =>
+          valueOf(params, 'implementation') === 'tgt' && valueOf(params, 'allowed_initiators') === undefined,
+      )?.at,
+  },
+  nfsAgent: {
+    releases: [12, 13],
+    part: 'nfsserver',
+    flaw: 'prefers an init script that does not stop nfsdcld',
+    consequence: cannotMove,
+    remedy: "Run 'chmod 644 /etc/init.d/nfs-kernel-server' on every server, so that the agent uses systemd.",
+    isFatal: false,
+    placeIn: (configuration) => nfsWithSharedState(configuration)?.at,
+  },
+  fsidd: {
+    releases: [13],
+    part: 'fsidd.service',
+    flaw: 'keeps a file in /var/lib/nfs open',
+    consequence: cannotMove,
+    remedy: 'Disable fsidd.service, unless you export NFS mounts again.',
+    isFatal: false,
+    placeIn: (configuration) => {
+      const isLinked = sourcesOf(configuration, 'nfs-state').length > 0;
+      return (isLinked ? resourcesOf(configuration, 'nfs')[0] : nfsWithSharedState(configuration))?.at;
+    },
+  },
+  nfsScript: {
+    releases: [12, 13],
+    part: '/etc/init.d/nfs-kernel-server',
+    flaw: 'does not stop statd and nfsdcld',
+    consequence: cannotMove,
+    remedy: 'Put a script of that name into /etc/ha.d/resource.d that stops all units of NFS.',
+    isFatal: false,
+    placeIn: (configuration) =>
+      sourcesOf(configuration, 'nfs-state').length > 0
+        ? packaged(configuration, 'nfs-kernel-server')[0]?.at
+        : undefined,
+  },
+  fencePeer: {
+    releases: [13],
+    part: 'crm-fence-peer.sh',
+    flaw: 'does not recognise that Pacemaker 3 has fenced a server',
+    consequence: 'Writes or the takeover wait for another 90 s.',
+    remedy: 'Use the script of a drbd-utils that supports Pacemaker 3.',
+    isFatal: false,
+    placeIn: ({ cib, drbd }) => cib && drbd?.lines.find(({ text }) => text.includes('crm-fence-peer.sh'))?.at,
+  },
+  heartbeatUnit: {
+    releases: [12, 13],
+    part: 'heartbeat.service',
+    flaw: 'stops heartbeat when it restarts itself',
+    consequence: 'After a partition, no server is active.',
+    remedy: 'Add RemainAfterExit=yes to the unit, in a drop-in.',
+    isFatal: false,
+    placeIn: (configuration) =>
+      managerOf(configuration) === 'heartbeat' ? configuration.haresources?.[0]?.at : undefined,
+  },
+} satisfies Record<string, PackagedBug>;
+
+/** The release of Debian that has each version of resource-agents. */
+const releaseByAgents: Record<string, number> = { '4.12.0': 12, '4.16.0': 13 };
+
+/**
+ * Returns the release of Debian on the user's servers; `other` for a system without Debian's packages, and
+ * undefined if the files do not show it, or show a system that is derived from Debian.
+ */
+export function debianReleaseOf(configuration: Configuration): number | 'other' | undefined {
+  const system = versionOf(configuration, 'system');
+  const [, release] = /^Debian\D*(\d+)/.exec(system ?? '') ?? [];
+  if (release !== undefined) return Number(release);
+  if (system !== undefined) return /debian|ubuntu/i.test(system) ? undefined : 'other';
+  const lists = sourcesOf(configuration, 'versions').map(({ text }) => text);
+  if (lists.some((text) => /\.(?:el|fc)\d/.test(text))) return 'other';
+  const isFromDpkg = lists.some((text) => /^ii +resource-agents\S* +(?!\S*ubuntu)/m.test(text));
+  return isFromDpkg ? releaseByAgents[versionOf(configuration, 'resource-agents') ?? ''] : undefined;
+}
+
+/** Returns whether the user's servers have a bug; undefined if the files do not show it. */
+export function hasBug(configuration: Configuration, { releases }: PackagedBug): boolean | undefined {
+  const release = debianReleaseOf(configuration);
+  return release === undefined ? undefined : release !== 'other' && releases.includes(release);
+}
