@@ -7,11 +7,13 @@ import { quickCluster } from '../frozen-clusters.ts';
 import { runsFor, verdictsOf, type Cluster } from './run.ts';
 import { damagedRecord } from './scenarios/plants.ts';
 
+const quickFencing = { 'fence.actSeconds': '0', 'fence.bootSeconds': '0' };
+
 /** The slowest come first, so that all cores finish at about the same time. */
 const writers: Record<string, Cluster> = {
-  PostgreSQL: { stack: example('pacemaker-postgres') },
+  PostgreSQL: { stack: example('pacemaker-postgres'), settings: quickFencing },
   iSCSI: { stack: 'heartbeat-etch-iscsi' },
-  MariaDB: { stack: example('heartbeat-mariadb') },
+  MariaDB: { stack: example('heartbeat-mariadb'), settings: quickFencing },
   HTTP: { stack: 'heartbeat-etch-apache' },
   NFSv3: quickCluster,
   'NFSv4.2': { stack: 'heartbeat-sarge', settings: { ...quickCluster.settings, 'nfs.version': '4.2' } },

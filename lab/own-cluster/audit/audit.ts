@@ -8,7 +8,7 @@ import { loopbackName, packagedBug } from './corrected.ts';
 import { brokenChains } from './data/broken-chains.ts';
 import { asyncDatabases } from './data/own-replication.ts';
 import { earlyAcknowledgement, oneReplica } from './durability.ts';
-import { fenceRace } from './fence-race.ts';
+import { fenceRace, heartbeatFenceRace } from './fence-race.ts';
 import {
   fenceDelayTooLong,
   sameController,
@@ -35,7 +35,7 @@ import { unknownOption } from './known-options.ts';
 import { auditElection } from './vrrp/audit-election.ts';
 
 const rules: readonly Rule[] = [
-  ...[noFencing, sameController, skipsFencing, fenceDelayTooLong, fenceRace],
+  ...[noFencing, sameController, skipsFencing, fenceDelayTooLong, fenceRace, heartbeatFenceRace],
   ...[forcedPromotion, stopKeepsDisk, promotesStaleData, copiedLater],
   ...[packagedBug, loopbackName],
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],

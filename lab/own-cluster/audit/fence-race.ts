@@ -12,9 +12,10 @@ import {
 import { hasPlaceholder } from '../input/placeholders.ts';
 import { clusterMembersOf, corosyncOf } from '../nodes.ts';
 import { locationsOf, resourcesOf } from '../resources.ts';
-import { isOn, secondsOf, valueOf } from '../source.ts';
+import { isOn, optionOf, secondsOf, valueOf } from '../source.ts';
 import { attribute } from '../tools/element.ts';
 import { isOlderThan } from '../versions.ts';
+import { unfenceable } from './fencing.ts';
 import { finding, type Rule } from './finding.ts';
 
 /** Finds two servers of which neither has enough of a head start to switch the other off first. */
@@ -71,6 +72,21 @@ function usualServer(configuration: Configuration, nodes: readonly string[]): st
     .map((each) => attribute(each, 'node'));
   return preferred.find((node) => nodes.includes(node)) ?? nodes[0] ?? 'node1';
 }
+
+/** heartbeat has no fencing delay, so two servers with the same deadtime always race. */
+export const heartbeatFenceRace: Rule = (configuration, _answers, { configurations }) => {
+  const device = optionOf(configuration.haCf, 'stonith', 'stonith_host');
+  if (device === undefined || configuration.cib !== undefined || unfenceable(configuration).length > 0)
+    return [];
+  const deadtimes = configurations.map(({ haCf }) => secondsOf(valueOf(haCf, 'deadtime') ?? '30'));
+  if (Math.max(...deadtimes) - Math.min(...deadtimes) > usualDeviceSeconds) return [];
+  // heartbeat offers no remedy but spare links, and `one-link` asks for those.
+  return finding('fence-race', 'note', device.at, {
+    message: 'Each server fences the other without a delay, because heartbeat has none.',
+    consequence: 'When all links between them fail, both can be switched off at once.',
+    remedy: `Use several links on separate hardware, or let the plugin on the standby wait ${safeHeadStartSeconds()} s before it switches.`,
+  });
+};
 
 const delayOf = ({ params }: Resource, name: string, node = ''): number =>
   delaySecondsFor(node, valueOf(params, name));

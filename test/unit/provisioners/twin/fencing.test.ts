@@ -79,6 +79,13 @@ describe('fencing in a twin', function () {
     expect(file('nfs1', 'lab-slow-boot.service')).to.equal('');
   });
 
+  it('is expected to race with heartbeat, unless only one server can fence', async () => {
+    const races = async (files: Files) =>
+      audit((await twin(files)).cluster).some(({ id }) => id === 'fence-race');
+    const oneSided = edited(heartbeat, 'ha.cf', 'left external/ipmi', 'left ssh');
+    expect([await races(heartbeat), await races(oneSided)]).to.deep.equal([true, false]);
+  });
+
   const races: [string, Files, string][] = [
     [
       'a preferred server',

@@ -5,13 +5,22 @@ import type { FaultEffects } from '../../../../lab/results/events/fault-effects.
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { judgeRun } from '../../../../lab/run/record/judge-run.ts';
+import { maxStallBudget } from '../../../../lab/run/record/window-budget.ts';
 import type { Settings } from '../../../../lab/stack.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
 import { renderRunsJunit } from '../../../../reports/runs/for-ci.ts';
+import { drbd, event } from '../../../fakes/cluster-events.ts';
 import { stalledRun } from '../../../fakes/stalled-run.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
-import { below, edited, filesOf, type Files } from '../../../own-clusters/files.ts';
+import {
+  below,
+  edited,
+  filesOf,
+  heartbeatWithTgt,
+  inNewerSpelling,
+  type Files,
+} from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { clusterOf, plannedTwin } from './planned-twin.ts';
 
@@ -19,6 +28,9 @@ import { clusterOf, plannedTwin } from './planned-twin.ts';
 interface Run {
   /** Each is a kind of event, its subject, and its server; by default that is nfs2. One comes every second. */
   events?: string[];
+  /** Further events, as they are. */
+  also?: TimelineEvent[];
+  maxStallSeconds?: number;
   fault?: FaultEffects;
   verdict?: RunRecord['verdict'];
   set?: Settings;
@@ -60,23 +72,52 @@ const takeover: Run = { events: ['address-added 192.0.2.100'] };
 const starts = (id: string): Run => ({ events: [`resource-starting ${id}`] });
 const quiet: Run = {};
 const failed: Run = { verdict: 'fail' };
+const bothOff: Run = {
+  also: ['nfs01', 'nfs02'].flatMap((node) => [
+    event(10, node, 'fault-injected', 'power-off'),
+    event(20, node, 'fault-lifted', 'power-off'),
+    event(40, node, 'fault-healed', 'power-off'),
+  ]),
+};
+const waitsForResync: Run = {
+  also: [
+    drbd(10, 'nfs01', 'role:Secondary'),
+    { ...drbd(11, 'nfs02', 'replication:SyncTarget'), kind: 'resync-started' },
+    { ...drbd(45, 'nfs02', 'replication:Established'), kind: 'resync-finished' },
+    drbd(46, 'nfs02', 'role:Primary'),
+  ],
+};
+const withCheck = (lines: string): Files => edited(keepalived, 'keepalived.conf', /^/, `${lines}\n`);
+const withPassword = (server: string, password: string): Files =>
+  below(
+    server,
+    edited(
+      keepalived,
+      'keepalived.conf',
+      /^ *virtual_router_id.*/m,
+      `$&\nauthentication {\nauth_type PASS\nauth_pass ${password}\n}`,
+    ),
+  );
 
 describe('what the verdict of a twin rests on', function () {
   const tools = storedTools(this, 'twin-provisos');
 
   async function recordOf(
     files: Files,
-    { events = [], fault, verdict = 'pass', set }: Run,
+    { events = [], also = [], maxStallSeconds, fault, verdict = 'pass', set }: Run,
   ): Promise<RunRecord> {
     const { stack, settings } = await plannedTwin(tools, files, set);
     const injection = { ...eventOf('fault-injected fault nfs1', -1), effects: fault ?? {} };
-    const base = stalledRun([...(fault === undefined ? [] : [injection]), ...events.map(eventOf)]);
+    const base = stalledRun([...(fault === undefined ? [] : [injection]), ...events.map(eventOf), ...also]);
     const faults = base.faults.slice(0, 1).map((each) => ({ ...each, injectedMs: 19_000, healedMs: null }));
     return {
       ...base,
       verdict,
       settings,
       durationMs: 100_000,
+      windows: base.windows.map((each) =>
+        maxStallSeconds === undefined ? each : { ...each, budget: maxStallBudget(maxStallSeconds) },
+      ),
       twin: stack.twin?.(settings) ?? expect.fail('no twin'),
       faults: fault === undefined ? [] : faults.map((each) => ({ ...each, effects: fault })),
     };
@@ -332,6 +373,92 @@ describe('what the verdict of a twin rests on', function () {
       edited(keepalived, 'keepalived.conf', /^ *nopreempt/m, 'preempt_delay 300'),
       { events: ['became-backup web web1'] },
       { run: { events: ['became-backup web web2'] } },
+    ],
+    [
+      'slow.interval=60: 99 s left',
+      withCheck('vrrp_script slow {\nscript /bin/true\ninterval 60\nfall 3\n}'),
+      { fault: { kills: 'nginx' } },
+      { run: partition },
+    ],
+    [
+      'a simpler check in place of page',
+      withCheck('vrrp_script page {\nscript "/usr/bin/curl http://localhost/"\n}'),
+      quiet,
+      { files: keepalived },
+    ],
+    [
+      'in place of that of haproxy',
+      withCheck('vrrp_track_process proxy {\nprocess haproxy\n}'),
+      quiet,
+      { files: keepalived },
+    ],
+    ['a DRBD that the twin brings up at boot', keepalived, bothOff, { run: takeover }],
+    ['a cluster manager that starts at boot', nfs, bothOff, { run: fenced }],
+    ['small, empty disks', nfs, waitsForResync, { run: { events: ['resync-started nfs'] } }],
+    [
+      'small, empty disks',
+      nfs,
+      { events: ['mounted drbd0'], maxStallSeconds: 30 },
+      { run: { events: ['mounted drbd0'] } },
+    ],
+    ['DRBD 8.4 in place of DRBD 9', inNewerSpelling(), quiet, { files: nfs }],
+    [
+      'files that lab could not read completely',
+      edited(keepalived, 'start.sh', /$/, '/usr/local/bin/more.sh\n'),
+      quiet,
+      { files: keepalived },
+    ],
+    [
+      'one secret for all servers',
+      { ...withPassword('web1', 'one'), ...withPassword('web2', 'two') },
+      quiet,
+      { files: { ...withPassword('web1', 'one'), ...withPassword('web2', 'one') } },
+    ],
+    [
+      'a plain address in place of aws-vpc-move-ip',
+      crm(/IPaddr2 params ip=(\S+) \S+/, 'aws-vpc-move-ip params ip=$1 routing_table=rtb-1 interface=eth0'),
+      takeover,
+      { files: nfs },
+    ],
+    [
+      'LIO in place of iet',
+      crm(/lio-t/g, 'iet', filesOf('all-lio')),
+      starts('target'),
+      { files: filesOf('all-lio') },
+    ],
+    ['does not create the default portal', filesOf('all-lio'), quiet, { files: filesOf('all-tgt') }],
+    ['lets tgt admit no initiator', filesOf('all-tgt'), quiet, { files: filesOf('all-lio') }],
+    ['a target that admits any initiator', heartbeatWithTgt(), takeover, { run: quiet }],
+    ["lab's smb.conf", filesOf('all-heartbeat'), quiet, { files: heartbeat }],
+    [
+      'that lab has put into lvm.conf',
+      without(filesOf('all-lvm'), 'etc/lvm/lvm.conf'),
+      starts('vg-exclusive'),
+      { files: filesOf('all-lvm') },
+    ],
+    [
+      'to keep the data of orders',
+      crm('/srv/data/mysql', '/var/db', filesOf('all-tgt')),
+      quiet,
+      { files: filesOf('all-tgt') },
+    ],
+    [
+      "Debian's mysqld in place of your copy",
+      { ...heartbeat, 'etc/ha.d/resource.d/mysqld': '#!/bin/sh\n' },
+      starts('mysqld'),
+      { files: heartbeat },
+    ],
+    [
+      'SBD without your SBD_TIMEOUT_ACTION',
+      { ...sbd, 'etc/sysconfig/sbd': 'SBD_TIMEOUT_ACTION=flush,off\n' },
+      { events: ['reset-itself app1'] },
+      { files: sbd },
+    ],
+    [
+      'a resource that lab has added to promote',
+      without(crm(/^(?:primitive disk .*\n|clone disks|colocation|order).*\n/gm, ''), 'nfs.res'),
+      quiet,
+      { files: nfs },
     ],
   ];
   for (const [words, files, run, miss] of cases)
