@@ -9,7 +9,8 @@ const limits = {
   'pcs commands': 1000,
   nodes: 32,
   'resources times nodes': 2000,
-  'DRBD resources': 1000,
+  // drbdadm 8.4 has a table of a fixed size, which is full at about 400.
+  'DRBD resources': 250,
   exports: 10_000,
 };
 

@@ -32,6 +32,9 @@ import { followResourceScripts } from './formats/resource-scripts.ts';
 import { readTestedKeepalived } from './formats/keepalived-config-test.ts';
 import { readSbd } from './formats/sbd.ts';
 
+/** After each refusal, drbdadm has to read all other files again. */
+const maxDrbdRefusals = 10;
+
 type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
 
 /**
@@ -182,11 +185,17 @@ async function readConfiguration(
    * Reads the DRBD files. If drbdadm refuses a file, tries again without that file, because the others may be
    * fine.
    */
-  const readDrbdFiles = async (): Promise<Drbd | undefined> => {
+  const readDrbdFiles = async (refusals = 0): Promise<Drbd | undefined> => {
     const sources = all('drbd').toSorted(
       (a, b) => Number(hasNonstandardName(a)) - Number(hasNonstandardName(b)),
     );
     if (sources.length === 0) return undefined;
+    if (refusals === maxDrbdRefusals) {
+      const text = `drbdadm refuses ${refusals} other files, so lab has not tried this one`;
+      report.unchecked.push(...sources.map(({ file }) => ({ text, at: firstLineOf(file) })));
+      for (const source of sources) unused.add(source);
+      return undefined;
+    }
     try {
       const included = new Set(joinDrbdFiles(sources).files.values());
       for (const sameName of groupBy(sources, nameOf).values()) {
@@ -213,7 +222,7 @@ async function readConfiguration(
           at: firstLineOf(bad.file),
         });
       else unread.push(error);
-      return await readDrbdFiles();
+      return await readDrbdFiles(refusals + 1);
     }
   };
   const plain = {

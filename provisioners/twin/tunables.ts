@@ -85,8 +85,9 @@ export function serverSettings(configuration: Configuration, settings: Settings)
   return Object.fromEntries([...fromOwnFiles, ...shared]);
 }
 
-export const hasSeveralValues = (one?: Tunable): boolean =>
-  new Set(one?.written.map(({ value }) => value)).size > 1;
+const valueCountOf = memoised(({ written }: Tunable) => new Set(written.map(({ value }) => value)).size);
+
+export const hasSeveralValues = (one?: Tunable): boolean => one !== undefined && valueCountOf(one) > 1;
 
 export function withDefault(setting: Omit<Setting, 'defaults'>, value: SettingValue): Setting {
   return { ...setting, defaults: allEditions(value) };

@@ -2,6 +2,7 @@
 # actions of each transition. Elements whose id begins with lab-first are only there for the start.
 #
 # crm_simulate only plans here. If it also carried the actions out, it would copy the whole CIB for each of them, so `record` does that.
+import copy
 import graphlib
 import hashlib
 import time
@@ -95,6 +96,32 @@ def record(cib, elements):
         record_operation(histories[node, agent['id']], action, call)
 
 
+# Lets a monitor find its resource stopped, as --op-inject does.
+def fail_monitor(state, resource, interval):
+    history = next(each for each in state.iter('lrm_resource') if each.get('id').split(':')[0] == resource)
+    monitor = next((each for each in history if each.get('interval') == str(interval)), history[0])
+    call = max(int(each.get('call-id')) for each in history) + 1
+    result = {**monitor.attrib, 'operation': 'monitor', 'operation_key': f'{resource}_monitor_{interval}', 'interval': str(interval),
+              'call-id': str(call), 'rc-code': '7', 'transition-magic': f"0:7;{monitor.get('transition-key')}"}
+    for name in (f'{resource}_last_failure_0', result['operation_key']):
+        child(history, 'lrm_rsc_op', name).attrib.update({**result, 'id': name})
+    uuid = state.get('id')
+    attributes = child(child(state, 'transient_attributes', uuid), 'instance_attributes', f'status-{uuid}')
+    for prefix, value in (('fail-count', 1), ('last-failure', int(time.time()))):
+        name = f'{prefix}-{resource}#monitor_{interval}'
+        ElementTree.SubElement(attributes, 'nvpair', id=f'status-{uuid}-{prefix}-{resource}', name=name, value=str(value))
+
+
+def after_failures(name, cib, monitors):
+    # --op-inject also copies the CIB for each failure.
+    if len(monitors) <= 8:
+        return plan(name, cib, *(f'--op-inject={resource}_monitor_{interval}@{node}=7' for resource, interval, node in monitors))[0]
+    failed = copy.deepcopy(cib)
+    for resource, interval, node in monitors:
+        fail_monitor(state_of(failed, node), resource, interval)
+    return plan(name, failed)[0]
+
+
 def carry_out(name, cib):
     actions, elements = plan(name, cib)
     record(cib, elements)
@@ -124,8 +151,7 @@ def ask(number):
     running = [each for each in question['failures'] if each['id'] in places]
     # One failure can change the outcome of another, so the eight that the report lists fail alone. To save time, the rest fail together.
     for group in filter(None, [[each] for each in running[:8]] + [running[8:]]):
-        injected = [f"--op-inject={each['id']}_monitor_{each['intervalMs']}@{places[each['id']]}=7" for each in group]
-        actions = plan(number, cib, *injected)[0]
+        actions = after_failures(number, cib, [(each['id'], each['intervalMs'], places[each['id']]) for each in group])
         for each in group:
             failures[each['id']] = [action for action in actions if action['resource'] == each['id']]
     state_of(cib, node).set('in_ccm', 'false')

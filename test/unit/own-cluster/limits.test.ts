@@ -31,8 +31,8 @@ const tooLarge: Record<string, Files> = {
   },
   'the cluster has 33 nodes; the limit is 32': { 'crm.txt': nodes(33) + dummies(1) },
   'the cluster has 2,010 resources times nodes; the limit is 2,000': { 'crm.txt': nodes(10) + dummies(201) },
-  'the cluster has 1,001 DRBD resources; the limit is 1,000': {
-    'all.res': times(1001, (n) => `resource r${n} { }`),
+  'the cluster has 251 DRBD resources; the limit is 250': {
+    'all.res': times(251, (n) => `resource r${n} { }`),
   },
   'the cluster has 10,002 exports; the limit is 10,000': {
     ...heartbeat,
@@ -48,6 +48,23 @@ describe('the size of the files of a cluster', () => {
     it(`is refused before any tool runs if ${message}`, async () => {
       expect(await auditOf(files).then(() => 'accepted', String)).to.contain(message);
     });
+
+  it('does not decide how often drbdadm is asked about files that it refuses', async () => {
+    let questions = 0;
+    const refusal = { error: '/tmp/drbd.conf:1: Parse error' };
+    const tools: Tools = () => {
+      questions++;
+      return Promise.resolve({ '8.4': refusal, '9': refusal });
+    };
+    const files = Object.fromEntries(
+      Array.from({ length: 30 }, (_, n) => [`r${n}.res`, `resource r${n} { }`]),
+    );
+    const { unread, unchecked } = await readCluster(
+      await collect(folderWith({ ...heartbeat, ...files })),
+      tools,
+    );
+    expect([questions, unread.length, unchecked.length]).to.deep.equal([10, 10, 20]);
+  });
 
   it('is counted without opening a file', async () => {
     const folder = folderWith({ a: '', 'b/c': '', 'b/d/e': '', '.git/f': '' });
