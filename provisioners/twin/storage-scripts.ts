@@ -1,5 +1,6 @@
 // Decides what a twin does about storage that no agent of the cluster manages.
 import { usesDrbd } from '../../lab/own-cluster/audit/coverage.ts';
+import { chainsOf } from '../../lab/own-cluster/audit/data/chain.ts';
 import { managesStorage } from '../../lab/own-cluster/audit/data/keeps-data.ts';
 import { unpromotedUsers } from '../../lab/own-cluster/audit/storage.ts';
 import type { Configuration, OwnCluster } from '../../lab/own-cluster/cluster.ts';
@@ -13,7 +14,13 @@ import { tgtFiles } from './services/iscsi-luns.ts';
 function hasUnusedDrbd(configuration: Configuration): boolean {
   const { drbd, keepalived, sources } = configuration;
   if (drbd === undefined || managerOf(configuration) === undefined || usesDrbd(configuration)) return false;
-  const scripts = [...sources.filter(({ kind }) => kind === 'verbatim'), ...tgtFiles({ configuration })];
+  // The backing disk of DRBD is local, so a twin must not pretend that it is shared.
+  if (chainsOf(configuration).some(({ end }) => end.kind === 'backing-disk')) return false;
+  const called = new Set([
+    ...resourcesOf(configuration).map(({ ownScript }) => ownScript?.file),
+    ...(keepalived?.scripts ?? []).map(({ source }) => source?.file),
+  ]);
+  const scripts = [...sources.filter(({ file }) => called.has(file)), ...tgtFiles({ configuration })];
   const parameters = resourcesOf(configuration).flatMap(({ params }) => params.map(({ value }) => value));
   const isMentioned = [...scripts.map(({ text }) => text), ...parameters].some((text) =>
     text.includes('drbd'),

@@ -18,7 +18,7 @@ import {
   watchdogWithoutSbd,
 } from './fencing.ts';
 import { severities, type AuditFinding, type Rule } from './finding.ts';
-import { addressBeforeLun } from './iscsi.ts';
+import { addressBeforeLun, nameRefusedByLio } from './iscsi.ts';
 import { forcedPromotion, promotesStaleData, stopKeepsDisk } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, clientList, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
@@ -49,6 +49,7 @@ const rules: readonly Rule[] = [
     unknownOption,
     rejectedByPacemaker,
     rejectedByAgent,
+    nameRefusedByLio,
     rejectedByCorosync,
     missingParts,
     unknownDataLocation,

@@ -1,6 +1,7 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { resourcesOf } from '../resources.ts';
-import { valueOf } from '../source.ts';
+import { hasPlaceholder } from '../input/placeholders.ts';
+import { optionOf, valueOf } from '../source.ts';
 import { earlyAddresses, type DataService, type EarlyAddress } from './early-addresses.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { missingConstraintSeverity } from './placement.ts';
@@ -22,6 +23,23 @@ export const addressBeforeLun: Rule = (configuration, toolResults) => {
     });
   });
 };
+
+/**
+ * Finds names that LIO refuses, by the pattern in rtslib's utils.py. This is only a warning, because such a name
+ * may have been shortened to hide the domain.
+ */
+export const nameRefusedByLio: Rule = (configuration) =>
+  resourcesOf(configuration, 'target').flatMap(({ id, params }) => {
+    const iqn = optionOf(params, 'iqn');
+    if (iqn === undefined || hasPlaceholder(iqn.value) || valueOf(params, 'implementation') !== 'lio-t')
+      return [];
+    if (/^(?:naa\.|eui\.|iqn\.\d{4}-[01]\d\.[^_ ]*\.[^_ ]*$)/i.test(iqn.value)) return [];
+    return finding('rejected', 'warning', iqn.at, {
+      message: `LIO refuses the name ${iqn.value} of ${id}.`,
+      consequence: 'Unless you have changed the name in these files, the target does not start.',
+      remedy: 'Use a domain with two parts and no underscore, as in iqn.2026-01.com.example:disk.',
+    });
+  });
 
 function harmOf(
   { lateShare, hasSafeAddress }: EarlyAddress,

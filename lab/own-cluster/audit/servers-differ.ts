@@ -2,8 +2,10 @@ import { basename } from 'node:path/posix';
 import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import { isWitness } from '../nodes.ts';
+import { allMountsOf, exportsOf, isBelow } from '../resources.ts';
 import { placeText, statementsOf, type Line, type Source } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
+import { mountPointOf } from './data/chain.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
 const mustMatch = ({ kind }: Source): boolean =>
@@ -45,7 +47,40 @@ function keyedLines(source: Source): (Line & { key: string })[] {
   });
 }
 
-export function serversDiffer({ configurations: [first, ...otherServers] }: OwnCluster): AuditFinding[] {
+export function serversDiffer(cluster: OwnCluster): AuditFinding[] {
+  const lacking = lackingExports(cluster);
+  const places = new Set(lacking.map(placeText));
+  return [...lacking, ...differentLines(cluster).filter((each) => !places.has(placeText(each)))];
+}
+
+/** Finds, for each server, the first export of the cluster's data that only other servers have. */
+function lackingExports(cluster: OwnCluster): AuditFinding[] {
+  const { configurations } = cluster;
+  const wanted = configurations.flatMap((each) => {
+    const mounts = allMountsOf(each).map(mountPointOf);
+    return each.exports.filter(({ directory }) => mounts.some((mount) => isBelow(directory, mount)));
+  });
+  return configurations.flatMap((server) => {
+    // Without any export, the file may only have been left out. An export in exports.d may be, too.
+    const [own] = server.exports;
+    if (own === undefined || isWitness(server, cluster)) return [];
+    const exported = new Set(exportsOf(server).map(({ directory }) => directory));
+    const lacking = wanted.find(
+      ({ directory, at }) =>
+        basename(at.file) === basename(own.at.file) &&
+        !exported.has(directory) &&
+        ![...exported].some((folder) => isBelow(directory, folder)),
+    );
+    if (lacking === undefined) return [];
+    return finding('servers-differ', 'serious', lacking.at, {
+      message: `${own.at.file} does not export ${lacking.directory}.`,
+      consequence: 'When that server takes over, the clients of this export get errors.',
+      remedy: 'Export the same folders on all servers.',
+    });
+  });
+}
+
+function differentLines({ configurations: [first, ...otherServers] }: OwnCluster): AuditFinding[] {
   const onlyIn = (one: Source, other: Source): AuditFinding[] => {
     const known = new Set(keyedLines(other).map(({ key }) => key));
     const where = one.kind === 'drbd' || one.kind === 'corosync' ? ' in this section' : '';

@@ -24,7 +24,8 @@ const pcsWithoutChange = oneOfCommands(
   /(?:resource|stonith) (?:cleanup|refresh|restart|failcount|debug-\w+|history|fence|confirm)/,
   /resource (?:op )?defaults(?: config|$)|property defaults|node (?:attribute|utilization)(?: [^\s=]+)?$/,
   /constraint (?:location|order|colocation|ticket)(?: show| config|$)/,
-  /stonith level(?: config| verify|$)|stonith sbd (?:status|config|watchdog list)|quorum device status/,
+  /stonith level(?: config| verify|$)|stonith sbd (?:status|config|watchdog list)/,
+  /quorum (?:device status|expected-votes|unblock)/,
 );
 const crmWithoutChange = oneOfCommands(
   /status|help/,

@@ -1,4 +1,5 @@
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
+import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
 import {
   attribute,
   childrenOf,
@@ -36,7 +37,7 @@ export function ignoredSettingProblems(
   const corosyncConf = corosyncConfOf(layout, servers[0], settings);
   const inCorosync = changed
     .filter(({ written }) =>
-      written.some(({ at }) => at.file === configuration.corosync?.sections[0]?.at.file),
+      written.some(({ at }) => at.file === corosyncOf(configuration)?.sections[0]?.at.file),
     )
     .filter(({ setting }) => /^\w+$/.test(setting.name) && !corosyncConf.includes(setting.name))
     .map(

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { Files } from '../../own-clusters/files.ts';
+import { below, type Files } from '../../own-clusters/files.ts';
 import { auditWithStoredAnswers } from './audit-files.ts';
 import { address, grove, ipmi } from './grove.ts';
 
@@ -82,6 +82,22 @@ describe('what is serious, and what is intended', function () {
     it(`finds ${expected.join(', ')} with ${name}`, async () => {
       expect(await verdictsOf(files)).to.have.members(expected);
     });
+
+  it('takes it seriously if one server lacks an export of the data, but not one of its own disk', async () => {
+    const server = (name: string, exports: string) =>
+      below(name, {
+        'ha.cf': 'node ash yew\nbcast eth0 eth1\n',
+        haresources: 'ash Filesystem::/dev/sdb1::/srv/shop::ext4 nfs-kernel-server IPaddr::192.0.2.50/24\n',
+        exports: `/srv/shop/a *(rw)\n${exports}`,
+      });
+    const differencesWith = async (ofAsh: string) =>
+      (await verdictsOf({ ...server('ash', ofAsh), ...server('yew', '') })).filter((each) =>
+        each.startsWith('servers-differ'),
+      );
+    expect(await differencesWith('/srv/shop/b *(rw)\n')).to.deep.equal(['servers-differ! ash/exports:2']);
+    expect(await differencesWith('/boot *(ro)\n')).to.deep.equal(['servers-differ ash/exports:2']);
+    expect(await differencesWith('/srv/shop/a/b *(rw)\n')).to.deep.equal(['servers-differ ash/exports:2']);
+  });
 
   it('says how a database replicates', async () => {
     const replicationOf = async (files: Files) =>

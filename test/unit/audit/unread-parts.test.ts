@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { Files } from '../../own-clusters/files.ts';
+import { edited, type Files } from '../../own-clusters/files.ts';
 import { plannedTwin } from '../provisioners/twin/planned-twin.ts';
 import { auditWithStoredAnswers } from './audit-files.ts';
 import { verdictsAmong } from './findings-in-short.ts';
@@ -130,6 +130,17 @@ const cases: Record<string, [Files, RegExp, ...string[]]> = {
     /with a shared disk/,
     'not-checked shop.res:1',
   ],
+  'such a file, and the init script of DRBD': [
+    heartbeat('nginx', { 'etc/init.d/drbd': '#!/bin/sh\ndrbdadm adjust all\n' }),
+    /with no disk/,
+    'not-checked shop.res:1',
+  ],
+  'such a file, and a mount of its backing disk': [
+    heartbeat('Filesystem::/dev/sdb1::/srv/shop::ext4'),
+    /do not show that \/dev\/sdb1 is on DRBD/,
+    'not-replicated! haresources:1',
+    'not-checked shop.res:1',
+  ],
   'a LUN on a shared volume group': [
     lunOn(
       '/dev/san/one',
@@ -143,6 +154,16 @@ const cases: Record<string, [Files, RegExp, ...string[]]> = {
     lunOn('/dev/mapper/mpatha', 'group san target lun addr'),
     /iSCSI with a shared disk/,
     'packaged-bug crm.txt:2',
+  ],
+  'a name with a domain of one part, which LIO refuses': [
+    edited(
+      lunOn('/dev/sdb', 'group san target lun addr'),
+      'crm.txt',
+      /\biqn=\S+/,
+      '$& implementation=lio-t portals=192.0.2.50:3260',
+    ),
+    /iSCSI with a shared disk/,
+    'rejected crm.txt:2',
   ],
   'a LUN of tgt on a shared disk': [
     {

@@ -26,6 +26,7 @@ const harmless = `
   pcs quorum device status; pcs quorum status; pcs cluster config show; pcs stonith sbd status
   pcs cluster corosync; pcs cluster pcsd-status; pcs cluster disable --all
   pcs resource failcount show web; pcs resource debug-start web --full
+  pcs quorum expected-votes 2
   pcs alert create path=/usr/local/bin/mail.sh
   pcs node standby ash; sleep 30; pcs node unstandby ash
   pcs cluster standby ash; pcs cluster standby yew; pcs cluster unstandby --all
