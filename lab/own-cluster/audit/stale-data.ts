@@ -171,7 +171,7 @@ function handlerNeverCalled(protection: Protection): AuditFinding | undefined {
 function noProtection(protection: Protection): AuditFinding | undefined {
   const { manager, resource, policy, quorum, hasAllFiles } = protection;
   if (resource === undefined || policy !== undefined || quorum !== undefined) return undefined;
-  // There is no fence-peer handler for keepalived; the finding no-fencing covers that case.
+  // There is no fence-peer handler for keepalived; `promotesStaleData` in keepalived.ts covers that case.
   if (manager === 'keepalived') return undefined;
   return finding('stale-takeover', seriousIf(hasAllFiles && manager !== undefined), resource.at, {
     message: `${resource.name} has neither a fencing policy nor quorum${unlessMissing(protection)}.`,

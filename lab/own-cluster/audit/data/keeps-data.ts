@@ -12,7 +12,7 @@ export function isUnknownStorage({ type }: Resource): boolean {
  * targets (but not their LUNs).
  */
 export const agentsWithoutData =
-  /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
+  /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|rpcbind|lsyncd|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
 
 /**
  * Returns the folders of the host and the named volumes that a container may write to; undefined for another
