@@ -9,6 +9,8 @@ import { runsUnchanged, unitOf } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { probesIn, type Probe } from './probes.ts';
 import { programOf } from '../services/known-service.ts';
+import { defectOf } from '../../../lab/own-cluster/audit/vrrp/check-commands.ts';
+import { installedIn, type Installed } from '../../../lab/own-cluster/audit/vrrp/release.ts';
 
 /** A line of keepalived.conf whose check would always fail in the twin, and so change the priorities. */
 export interface ReplacedCheck {
@@ -25,10 +27,15 @@ export interface ReplacedCheck {
 /** Units and processes that every server of a twin runs. */
 const alwaysRunning = ['keepalived', 'ssh', 'sshd', 'rsyslog', 'rsyslogd', 'chrony', 'chronyd', 'systemd'];
 
-export function replacedChecks(layout: Layout, { configuration: { keepalived } }: Server): ReplacedCheck[] {
+const inTwin: Installed = { release: '2', system: 'Debian' };
+
+export function replacedChecks(layout: Layout, { configuration }: Server): ReplacedCheck[] {
+  const { keepalived } = configuration;
   if (keepalived === undefined) return [];
   return [
-    ...keepalived.checks.flatMap((check) => replacedScript(layout, keepalived, check) ?? []),
+    ...keepalived.checks.flatMap(
+      (check) => replacedScript(layout, keepalived, check, installedIn(configuration)) ?? [],
+    ),
     ...replacedProcesses(layout, keepalived),
   ];
 }
@@ -37,6 +44,7 @@ function replacedScript(
   layout: Layout,
   keepalived: Keepalived,
   { name, options }: Keepalived['checks'][number],
+  installed: Installed,
 ): ReplacedCheck | undefined {
   const command = optionOf(options, 'script');
   if (command === undefined) return undefined;
@@ -48,13 +56,28 @@ function replacedScript(
     what: value === '/bin/true' ? 'a check that always passes' : 'a simpler check',
     instead: name,
   });
+  // A check that cannot work on the user's servers must not be replaced by one that can.
+  const effect = defectOf(keepalived, name, installed)?.effect;
+  if (effect === 'ignored') return undefined;
+  if (effect === 'fails') {
+    const caveat = `The check ${name} always fails on your servers, so it does in the twin.`;
+    return { ...replacedBy('/bin/false', caveat), what: 'a check that always fails' };
+  }
   if (layout.serviceType.protocol === 'records' && keepsNoData(layout.configuration))
     return replacedBy(
       '/usr/bin/pgrep -f [r]ecord-server',
       `The check ${name} tests the lab's stand-in server instead.`,
     );
-  const lacking = probesIn(linesRunBy(keepalived, command)).find((probe) => !isInTwin(layout, probe));
-  if (lacking === undefined) return undefined;
+  const lines = linesRunBy(keepalived, command);
+  const lacking = probesIn(lines).find((probe) => !isInTwin(layout, probe));
+  if (lacking === undefined) {
+    // keepalived 1 uses a shell, and other systems have another pidof.
+    const failsOnlyInTwin = effect !== 'unknown' && defectOf(keepalived, name, inTwin) !== undefined;
+    const isPlainCommand = lines.length === 1 && !/['"\\]/.test(command.value);
+    if (!failsOnlyInTwin || !isPlainCommand) return undefined;
+    const caveat = `The check ${name} would fail with Debian's keepalived 2, so the twin runs it with a shell.`;
+    return { ...replacedBy(`/bin/bash -c '${command.value}'`, caveat), what: 'a check with a shell' };
+  }
   const service = serviceBehind(layout, lacking);
   const needed =
     lacking.kind === 'account' ? `an account for ${lacking.name}` : `the ${lacking.kind} ${lacking.name}`;

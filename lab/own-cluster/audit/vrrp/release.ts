@@ -1,3 +1,6 @@
+import type { Configuration } from '../../cluster.ts';
+import { versionOf } from '../../versions.ts';
+
 /** The release of keepalived on a server; undefined if the files do not show it. */
 export type Release = string | undefined;
 
@@ -6,6 +9,10 @@ export interface Installed {
   release?: Release;
   /** Such as `Debian GNU/Linux 12 (bookworm)`. */
   system?: string | undefined;
+}
+
+export function installedIn(configuration: Configuration): Installed {
+  return { release: versionOf(configuration, 'keepalived'), system: versionOf(configuration, 'system') };
 }
 
 const compare = (one: string, other: string): number => one.localeCompare(other, 'en', { numeric: true });

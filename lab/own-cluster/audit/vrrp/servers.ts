@@ -7,8 +7,7 @@ import { entriesOf, subjectOf } from '../../formats/keepalived-blocks.ts';
 import { include, unevaluatedLine } from '../../formats/keepalived-includes.ts';
 import { type Keepalived } from '../../formats/keepalived.ts';
 import { placeText, type Line, type Option } from '../../source.ts';
-import { versionOf } from '../../versions.ts';
-import type { Installed } from './release.ts';
+import { type Installed, installedIn } from './release.ts';
 import { authenticationLine, routersOf, sharingAddressWith, type Router } from './routers.ts';
 import type { Tracked } from './tracking.ts';
 
@@ -31,10 +30,7 @@ function findServers(cluster: OwnCluster): Server[] {
     return {
       name: nameOf(configuration, keepalived),
       keepalived,
-      installed: {
-        release: versionOf(configuration, 'keepalived'),
-        system: versionOf(configuration, 'system'),
-      },
+      installed: installedIn(configuration),
     };
   });
   // A folder without keepalived.conf has borrowed that of another.
