@@ -49,7 +49,9 @@ export const fenceRace: Rule = (configuration) => {
     ...devices.map((device) => delayOf(device, 'pcmk_delay_max')),
   );
   const isUnreadable = Number.isNaN(headStart);
-  if (isUnreadable || headStart > usualDeviceSeconds) return [];
+  // The power switch of lab's own stacks takes no time.
+  const deviceSeconds = devices.every(({ type }) => type === 'fence_lab') ? 0 : usualDeviceSeconds;
+  if (isUnreadable || headStart > deviceSeconds) return [];
   const usual = usualServer(configuration, nodes);
   const favoured = longest > shortest ? others.at(-1) : fixedDelays.find(({ node }) => node === usual);
   const device = favoured?.device ?? rival;
