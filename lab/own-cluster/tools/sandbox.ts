@@ -71,6 +71,11 @@ export async function inSandbox(
   // Keep the grace period before SIGKILL short, because unshare ignores SIGTERM while it waits for its child.
   const end = await runProgram(file, args, { env, input, timeoutMs: 300_000, graceMs: 100, signal });
   if (end.succeeded) return end.stdout;
+  if (end.timedOut)
+    throw new HostError(
+      `the tools that read configuration files ${end.how}`,
+      "try again when the host is less busy; instead of a long script of pcs, give the output of 'pcs cluster cib'",
+    );
   const refusal = await sandboxRefusal(host);
   if (refusal !== undefined)
     throw new HostError(
