@@ -5,6 +5,8 @@ import { hasBug, packagedBugs, type PackagedBug } from '../packaged-bugs.ts';
 import { versionOf } from '../versions.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 
+const hiddenByTwin = 'The twin corrects this, so its runs do not show it.';
+
 export const packagedBug: Rule = (configuration) =>
   Object.values(packagedBugs).flatMap((bug: PackagedBug) => {
     const at = bug.placeIn(configuration);
@@ -19,8 +21,8 @@ export const packagedBug: Rule = (configuration) =>
     return finding('packaged-bug', severityOf(bug, isSure), at, {
       message: isSure
         ? `On your release of Debian, ${part} ${flaw}.`
-        : `If your servers run ${system}, ${part} ${flaw}. The twin corrects that.`,
-      consequence,
+        : `If your servers run ${system}, ${part} ${flaw}.`,
+      consequence: isSure ? consequence : `${consequence} ${hiddenByTwin}`,
       remedy,
       isNotReproducedByTwin: !isSure,
     });
@@ -40,8 +42,8 @@ export const loopbackName: Rule = (configuration) => {
     );
     if (entry?.address.startsWith('127.') !== true) return [];
     return finding('loopback-name', 'warning', entry.at, {
-      message: `Corosync finds a node by the name ${name}, which resolves to ${entry.address}. The twin corrects that.`,
-      consequence: 'Corosync binds to the loopback interface, and the servers do not see each other.',
+      message: `Corosync finds a node by the name ${name}, which resolves to ${entry.address}.`,
+      consequence: `Corosync binds to the loopback interface, and the servers do not see each other. ${hiddenByTwin}`,
       remedy: 'Remove the name from this line, or write addresses into corosync.conf.',
       isNotReproducedByTwin: true,
     });

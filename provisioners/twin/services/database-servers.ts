@@ -56,7 +56,7 @@ export function prepareDatabase(layout: Layout, kind: 'mariadb' | 'postgresql'):
   layout.addCaveat(
     resource.at,
     `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit, unless the parameters of the resource turn that off. A large database takes longer to recover.`,
-    { what: "an empty database with lab's configuration", instead: resource.id, when: onActionOf(resource) },
+    { what: "an empty database with lab's configuration", when: onActionOf(resource) },
   );
   const prepare = kind === 'mariadb' ? mariadb : postgresql;
   return prepare(layout, dataFolderOf(layout, resource), databasePort(resource));
