@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { expect } from 'chai';
 import { seededRandom } from '../../../lab/util/seeded-random.ts';
 import {
@@ -150,18 +151,20 @@ describe('a run of a scenario', () => {
   it('pauses the clock of the lab at a breakpoint until it is released', async () => {
     const { run } = rig();
     const seen: boolean[] = [];
-    let release = (): void => undefined;
+    const reached = withResolvers<undefined>();
+    const released = withResolvers<undefined>();
     const running = scenario(async () => {
-      await pause(40);
+      await reached.promise;
       seen.push(hasHostWork());
-      release();
-      await pause(10);
+      released.resolve(undefined);
+      await setImmediate();
       seen.push(hasHostWork());
     });
-    const atBreakpoint = new Promise<void>((resolve) => {
-      release = resolve;
-    });
-    await run(running, { breakpoint: { atMs: 20, pause: () => atBreakpoint } });
+    const atBreakpoint = () => {
+      reached.resolve(undefined);
+      return released.promise;
+    };
+    await run(running, { breakpoint: { atMs: 20, pause: atBreakpoint } });
     expect(seen).to.deep.equal([true, false]);
   });
 
