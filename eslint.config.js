@@ -73,13 +73,13 @@ export const mayImport = {
   'lab/run/analysis': 'lab/results lab/scenario.ts lab/stack',
   'lab/run/inspection': 'lab/machines lab/own-cluster lab/provider.ts lab/results lab/util',
   'lab/run/cluster':
-    'lab/fault.ts lab/machines lab/machines/fabric lab/provider.ts lab/results lab/results/state lab/run/inspection lab/software ' +
+    'lab/explain lab/fault.ts lab/machines lab/machines/fabric lab/provider.ts lab/results lab/results/state lab/run/inspection lab/software ' +
     'lab/stack lab/stack.ts lab/stack/plans lab/util',
   'lab/run/observe':
     'lab/explain lab/fault.ts lab/machines lab/machines/fabric lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/cluster ' +
     'lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
   'lab/run/stage':
-    'lab/fault.ts lab/machines lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/cluster lab/run/inspection ' +
+    'lab/explain lab/fault.ts lab/machines lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/cluster lab/run/inspection ' +
     'lab/run/observe lab/run/writers lab/scenario.ts lab/stack lab/stack.ts lab/util',
   'lab/run/record':
     'lab/check.ts lab/checks lab/explain lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/analysis lab/run/cluster ' +
