@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'chai';
 import { seededRandom } from '../../../lab/util/seeded-random.ts';
 import {
@@ -157,7 +157,7 @@ describe('a run of a scenario', () => {
       await reached.promise;
       seen.push(hasHostWork());
       released.resolve(undefined);
-      await setImmediate();
+      await nextTurn();
       seen.push(hasHostWork());
     });
     const atBreakpoint = () => {
