@@ -23,9 +23,13 @@ export function withAccepted(
   const matches = ({ id, file, line }: Acceptance, each: AuditFinding): boolean =>
     each.id === id && (file ?? each.file) === each.file && (line ?? each.line) === each.line;
   const unused = entries.filter((entry) => !findings.some((each) => matches(entry, each)));
+  const reasonFor = (each: AuditFinding | undefined): string | undefined =>
+    each && entries.find((entry) => matches(entry, each))?.reason;
   return [
     ...findings.map((each) => {
-      const accepted = entries.find((entry) => matches(entry, each))?.reason;
+      const { followsFrom } = each;
+      const accepted =
+        reasonFor(each) ?? reasonFor(followsFrom && findings.find(({ id }) => id === followsFrom));
       return accepted === undefined ? each : { ...each, accepted };
     }),
     ...unused.map(({ id, at }) =>

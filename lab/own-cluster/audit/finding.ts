@@ -33,6 +33,8 @@ export interface AuditFinding extends Place {
    * failed in a run. Not printed.
    */
   about?: string[];
+  /** The finding from which this one follows. Accepting that one accepts both. Not printed. */
+  followsFrom?: FindingId;
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
   set?: string[];
   /** True for a stand-in that nearly every twin has. The terminal leaves it out. Not printed. */
@@ -68,7 +70,7 @@ export function keepsFromStarting({ id, severity, preventsStart }: AuditFinding)
 
 /** Returns a finding without the fields that are internal to the audit. */
 export function printable(whole: AuditFinding): AuditFinding {
-  const { isNotReproducedByTwin, preventsStart, isRoutine, about, set, ...printed } = whole;
+  const { isNotReproducedByTwin, preventsStart, isRoutine, about, followsFrom, set, ...printed } = whole;
   return printed;
 }
 

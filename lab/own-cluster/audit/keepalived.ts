@@ -65,6 +65,8 @@ export const promotesStaleData: Rule = (configuration) => {
         'If replication fails first, a standby with old data can take over, and acknowledged writes are lost.',
       remedy:
         'DRBD has no fence-peer handler for keepalived. Use DRBD 9 with quorum and a third node, or move to Pacemaker, or accept the risk in lab.yaml.',
+      // keepalived cannot fence a replica any more than a server.
+      followsFrom: 'no-fencing',
     });
   });
 };
