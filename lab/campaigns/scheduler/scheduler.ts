@@ -8,7 +8,7 @@ export interface Campaign<Task, Result> {
   fits: HasCapacity;
   /** Labs that need no provisioning. */
   ready?: ReadonlySet<string>;
-  /** Returns false if the lab of this run still has to be provisioned. Default: it never has. */
+  /** Returns false if this run could not provision its lab. The default is true. */
   cameUp?: (result: Result) => boolean;
   /** Counts from the opening of the scheduler. Runs that are under way are not cut short. */
   limit?: TimeLimit<Task> | undefined;
@@ -127,7 +127,7 @@ async function dispatch<Task extends LabTask, Result>(state: State<Task, Result>
   state.dispatching = undefined;
 }
 
-/** Starts the tasks that fit. If a lab has to be stopped first, does only that. */
+/** Stops one idle lab, if there is one. Otherwise starts the tasks that fit. */
 async function startOrStop<Task extends LabTask, Result>(state: State<Task, Result>): Promise<void> {
   const { signal, stopLab, onWaiting } = state.campaign;
   if (signal.aborted && state.waiting.length > 0) state.failure ??= { error: signal.reason };

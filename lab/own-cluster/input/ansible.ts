@@ -42,7 +42,7 @@ function substituted(text: string, valueOf: (name: string) => string | undefined
   return substitute(substitute(text));
 }
 
-/** Fills in the variables that are known, and move no line. The others stay, and count as placeholders. */
+/** Fills in the known variables whose values keep the line numbers. The others count as placeholders. */
 export function filledIn(text: string, variables: Variables): string {
   return substituted(text, (name) => {
     const value = variables.get(name);
