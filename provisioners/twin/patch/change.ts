@@ -1,0 +1,15 @@
+import type { Advice } from '../../../lab/results/advice.ts';
+
+/** An edit of the user's files that no setting of the twin can express. */
+export type Recipe =
+  /** Keeps a port of this address resource closed while the service moves, and then wakes the clients. */
+  | { kind: 'portblock'; address: string; port: number }
+  /** Starts this address resource after the rest of its service. */
+  | { kind: 'address-last'; address: string };
+
+/** Advice that `lab` can write into the user's files: its `set`, and its `recipe`. */
+export interface FileChange extends Advice {
+  recipe?: Recipe;
+  /** The finding of the audit that the change removes. */
+  finding?: string;
+}
