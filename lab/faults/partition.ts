@@ -20,11 +20,15 @@ export function partition(between: Between, limits: FaultTimeLimits = {}): Fault
     in: `one-way partition from ${peer}`,
   };
   return rulesFault(
-    { name: 'partition', title: titles[direction], effects: { silences: true } },
+    { name: 'partition', title: titles[direction], effects: effectsOfLoss(between) },
     ({ node }) => rulesFor(node, between, { kind: 'drop' }),
     'dropped',
     limits,
   );
+}
+
+export function effectsOfLoss({ direction = 'both' }: Between): NonNullable<Fault['effects']> {
+  return { silences: true, ...(direction !== 'both' && { direction }) };
 }
 
 /** Returns one rule for each network, peer and direction. */

@@ -1,6 +1,6 @@
 import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
-import { rulesFor, type Between } from './partition.ts';
+import { effectsOfLoss, rulesFor, type Between } from './partition.ts';
 
 /** Frames are delayed by delayMs plus or minus up to jitterMs, in each direction that is selected. */
 export function delayed(
@@ -39,7 +39,7 @@ function degraded(
     {
       name: effect.kind,
       title: `${title} to ${peer}`,
-      effects: effect.kind === 'loss' ? { silences: true } : {},
+      effects: effect.kind === 'loss' ? effectsOfLoss(between) : {},
     },
     ({ node }) => rulesFor(node, between, effect),
     verb,

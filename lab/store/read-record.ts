@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { InfrastructureError } from '../util/errors.ts';
 import { reasonOf } from '../util/input/strict-schema.ts';
 import { withNewerDetails } from './migrations/older-details.ts';
-import { withEffectsOfNames } from './migrations/older-effects.ts';
+import { withDirections, withEffectsOfNames } from './migrations/older-effects.ts';
 import { withGuessedFacts } from './migrations/older-facts.ts';
 import { withNewerFields } from './migrations/record-migrations.ts';
 import { recordSchema, RunRecord } from '../results/record.ts';
@@ -21,5 +21,6 @@ export function recordOf(json: unknown, origin: string): RunRecord {
   const storedSchema = version.data?.schema ?? recordSchema;
   const detailed = storedSchema < 10 ? withNewerDetails(parsed.data) : parsed.data;
   const withEffects = storedSchema < 16 ? withEffectsOfNames(detailed) : detailed;
-  return storedSchema < 13 ? withGuessedFacts(withEffects) : withEffects;
+  const directed = storedSchema < 18 ? withDirections(withEffects) : withEffects;
+  return storedSchema < 13 ? withGuessedFacts(directed) : directed;
 }

@@ -9,7 +9,7 @@ import { addressesOf, differencesAt, inspectionsDuring } from '../evidence/inspe
 import { runOf, type Run } from '../evidence/run.ts';
 import { firstCause, type HarmCause } from './harm.ts';
 import { withoutRejectedMessage } from '../../software/heartbeat/log.ts';
-import { startupDelay } from '../../software/keepalived/advice.ts';
+import { longerAdvertInterval, startupDelay } from '../../software/keepalived/advice.ts';
 
 export type TwoActiveCause = HarmCause<
   'firewall' | 'messages-rejected' | 'manager-killed' | 'booted-without-contact' | 'lost-contact'
@@ -141,26 +141,41 @@ function managerKilled(takeover: Takeover): TwoActiveCause | undefined {
 /** A server that takes over within this time after its boot has never heard its peer. */
 const afterBootMs = 15_000;
 
-/** The second server missed its peer while a fault of the scenario kept them apart. */
+/** Returns the server that a one-way fault keeps from hearing the other; undefined for any other fault. */
+function deafServerOf({ node, effects }: TimelineEvent, { first, second }: Takeover): string | undefined {
+  if (effects?.direction === undefined) return undefined;
+  if (effects.direction === 'in') return node;
+  return node === first ? second : first;
+}
+
+/** One server missed the other while a fault of the scenario kept them apart. */
 function lostContact(takeover: Takeover): TwoActiveCause | undefined {
   const { run, first, second, decidedMs } = takeover;
   const faults = activeFaults(takeover, [first, second]).filter(({ effects }) => effects?.silences);
   const fault = faults.at(-1);
   if (fault === undefined) return undefined;
   const during = faults.length === 1 ? `the fault “${fault.text}”` : 'the faults of the scenario';
+  if (faults.every((each) => deafServerOf(each, takeover) === first))
+    return {
+      id: 'lost-contact',
+      server: first,
+      because: `${first} did not hear ${second} during ${during}, and kept the service when ${second} took over`,
+    };
   const hasJustBooted = run.history.some(
     ({ event, before: was }) =>
       event.atMs > Math.max(fault.atMs, decidedMs - afterBootMs) &&
       event.atMs <= decidedMs &&
       was.servers[second]?.power === 'booting',
   );
+  const isKeepalived = run.cluster.manager === 'keepalived';
   if (!hasJustBooted)
     return {
       id: 'lost-contact',
       server: second,
       because: `${second} did not hear ${first} during ${during}`,
+      remedy: isKeepalived && fault.effects?.power === 'frozen' ? longerAdvertInterval : undefined,
     };
-  const remedy = run.cluster.manager === 'keepalived' ? startupDelay : undefined;
+  const remedy = isKeepalived ? startupDelay : undefined;
   return {
     id: 'booted-without-contact',
     server: second,

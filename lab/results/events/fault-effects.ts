@@ -27,6 +27,8 @@ export const FaultEffects = z.strictObject({
   blocksClients: z.literal(true).optional(),
   /** It can keep one server from hearing another. */
   silences: z.literal(true).optional(),
+  /** It only drops the frames to its machine (`in`), or only those from it (`out`). */
+  direction: z.enum(['in', 'out']).optional(),
 });
 export type FaultEffects = z.infer<typeof FaultEffects>;
 

@@ -2,14 +2,15 @@ import type { Safeguards, Advice } from '../../results/advice.ts';
 
 export const keepalivedSafeguards: Safeguards = {
   twoActive: {
-    change:
-      'keepalived cannot fence, so it cannot prevent two active servers. A longer advert_int rides out longer pauses.',
+    change: 'keepalived cannot fence, so it cannot prevent two active servers.',
   },
   oldData: { change: 'keepalived cannot detect an outdated replica, so monitor the DRBD connection.' },
   lostClients: {
     change: 'With track_interface or a vrrp_script, keepalived notices when a server loses its clients.',
   },
 };
+
+export const longerAdvertInterval: Advice = { change: 'A longer advert_int rides out longer pauses.' };
 
 export const repeatedAnnouncement: Advice = {
   change: 'With garp_master_refresh, keepalived repeats its announcement.',

@@ -50,3 +50,13 @@ export function withEffectsOfName(event: TimelineEvent): TimelineEvent {
   };
   return { ...event, effects: { ...effects, ...details } };
 }
+
+/** Before version 18, only the title of a one-way partition had its direction. */
+export function withDirections(record: RunRecord): RunRecord {
+  const events = record.events.map((event): TimelineEvent => {
+    const word = /^one-way partition (from|to) /.exec(event.text)?.[1];
+    if (word === undefined || event.effects === undefined) return event;
+    return { ...event, effects: { ...event.effects, direction: word === 'from' ? 'in' : 'out' } };
+  });
+  return { ...record, events };
+}

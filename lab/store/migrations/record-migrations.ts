@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { noClusterFacts } from '../../results/cluster/cluster-facts.ts';
 
-const OlderRecord = z.looseObject({ schema: z.int().min(1).max(16) });
+const OlderRecord = z.looseObject({ schema: z.int().min(1).max(17) });
 
 /**
  * Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of
@@ -57,6 +57,7 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
  * 15: `outputFile` and `runningPid` of its command, `healthyStatuses`, and `notKnown` of inspections.
  * 16: `effects` of faults and their events, which older-effects.ts derives.
  * 17: `restsOn`, `twin.timers`, and `reliances` of stand-ins.
+ * 18: `direction` of effects, which older-effects.ts derives.
  */
 export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;

@@ -101,6 +101,7 @@ const known: Record<
     stalls: [131.2, 0.001],
     loss: 0,
   },
+  'schema-17-lost-lock': { schema: 17, verdict: 'fail', judgedNow: 'fail', stalls: [26.857, 0.016], loss: 0 },
 };
 
 describe('records of older releases', () => {
