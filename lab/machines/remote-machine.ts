@@ -3,6 +3,7 @@ import { labClock } from '../util/time/lab-clock.ts';
 import { ClockTrack } from './clock.ts';
 import { CommandError, InterruptedError, InfrastructureError, TimeoutError } from '../util/errors.ts';
 import type { ExecOptions, ExecResult, Machine, RunningCommand } from './machine.ts';
+import { commandInBrief } from '../util/programs/guest-program.ts';
 import { shellQuote } from '../util/programs/shell-quote.ts';
 import { startClockAgent, type ClockAgent } from './clock-agent.ts';
 import { lineSplitter } from '../util/programs/line-splitter.ts';
@@ -112,7 +113,12 @@ export class RemoteMachine implements Machine {
       }).catch(giveUp);
     });
     if (result.status !== 0 && !allowFailure)
-      throw new CommandError(this.name, command.slice(0, 400), result.status, result.stderr || result.stdout);
+      throw new CommandError(
+        this.name,
+        commandInBrief(command),
+        result.status,
+        result.stderr || result.stdout,
+      );
     return result;
   }
 

@@ -1,5 +1,6 @@
 import type { ExecOptions, ExecResult, Machine } from '../../machines/machine.ts';
 import { CommandError, InfrastructureError, InterruptedError, TimeoutError } from '../../util/errors.ts';
+import { commandInBrief } from '../../util/programs/guest-program.ts';
 import type { Keeper } from './keeper.ts';
 
 /**
@@ -46,7 +47,8 @@ async function runToEnd(
   if (keeper.whyLost !== undefined) throw new InfrastructureError(`lab has lost ${name}: ${keeper.whyLost}`);
   if (status === null) throw new TimeoutError(`a command on ${name}`, timeoutMs, 'no answer');
   const result = { stdout: output.text(), stderr: complaints.join(''), status };
-  if (status !== 0 && !allowFailure) throw new CommandError(name, command, status, result.stderr);
+  if (status !== 0 && !allowFailure)
+    throw new CommandError(name, commandInBrief(command), status, result.stderr);
   return result;
 }
 

@@ -37,6 +37,12 @@ export function perlCommand(program: string, ...args: readonly (string | number)
   return ['perl', '-e', program, '--', ...args].map((word) => shellQuote(String(word))).join(' ');
 }
 
+/** Returns a command as an error names it. A Perl program is replaced with the first sentence of its comment. */
+export function commandInBrief(command: string): string {
+  const [, before, purpose] = /^(.*?)perl -e '# ([^\n]*?)(?:\.\s|\n)/s.exec(command) ?? [];
+  return purpose === undefined ? command.slice(0, 400) : `${before?.slice(0, 200)}perl (${purpose})`;
+}
+
 export function readPackagedFile(file: URL): string {
   try {
     return readFileSync(file, 'utf8');

@@ -4,7 +4,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { HostError } from '../../../../lab/util/errors.ts';
-import { guestCommands, guestProgram } from '../../../../lab/util/programs/guest-program.ts';
+import {
+  commandInBrief,
+  guestCommands,
+  guestProgram,
+  perlCommand,
+} from '../../../../lab/util/programs/guest-program.ts';
 
 describe('guestProgram', () => {
   let folder: string;
@@ -32,5 +37,16 @@ describe('guestProgram', () => {
   it('reports a missing file', () => {
     const file = pathToFileURL(join(folder, 'gone.pl'));
     expect(() => guestProgram(file)).to.throw(HostError, 'gone.pl');
+  });
+});
+
+describe('commandInBrief', () => {
+  it('names a Perl program by its comment, and not by its source', () => {
+    const command = `timeout 5 ${perlCommand('# Sends one request. It uses no module.\nuse strict;', 'GET')}`;
+    expect(commandInBrief(command)).to.equal('timeout 5 perl (Sends one request)');
+  });
+
+  it('keeps any other command', () => {
+    expect(commandInBrief("perl -e 'exit 1'")).to.equal("perl -e 'exit 1'");
   });
 });
