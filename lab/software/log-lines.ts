@@ -25,6 +25,17 @@ export interface Quote {
 export const withoutNumbers = (text: string): string =>
   text.replace(/(?<![a-z\d])(?:\d[\dxa-f]*|[\da-f]{16,})/g, '0');
 
+/**
+ * Returns what a line has in common with others of its kind: it leaves out numbers, ids, times and the
+ * program's name, which events do not always include.
+ */
+export function templateOf(text: string): string {
+  return reasonOf({ atMs: 0, text })
+    .text.replace(/\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g, '0')
+    .replace(/\b[\da-f]*\d[\da-fx]*\b|\d+/gi, '0')
+    .replace(/0(?:[\s.,:/-]+0)+/g, '0');
+}
+
 /** Returns a line as reports quote it, without its severity and without secrets. */
 export function reasonOf(line: LogLine): Quote {
   const named =

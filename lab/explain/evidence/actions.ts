@@ -1,4 +1,4 @@
-import { isAboutResource, type Quote } from '../../software/log-lines.ts';
+import { isAboutResource, reasonOf, type Quote } from '../../software/log-lines.ts';
 import { isPrimary } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { after, between, type Pattern } from './events.ts';
@@ -95,6 +95,14 @@ export function quotesOfAction(action: Action, run: Run): Quote[] {
   if (hasFailed || all.some(({ isTrouble }) => isTrouble)) return all;
   const early = quotesOf(run, { fromMs, toMs: toMs - 1000 }, { server, resource });
   return early.length === 0 ? all : early;
+}
+
+/** Returns the lines that a resource's agent or program logged during an action. */
+export function ownLinesOf({ fromMs, toMs, server, resource }: Action, run: Run): TimelineEvent[] {
+  return between(run, fromMs, toMs, { kind: 'log', node: server }).filter((line) => {
+    const { program, text } = reasonOf(line);
+    return isAboutResource(resource, program, text);
+  });
 }
 
 /**

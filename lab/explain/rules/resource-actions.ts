@@ -21,8 +21,9 @@ import {
   settingNames,
   settingOf,
 } from '../evidence/settings.ts';
+import { progressOf } from '../evidence/slow-or-stuck.ts';
 import { during, type Stall } from '../evidence/stall.ts';
-import { lengthOf, nextDownMs, serverAt, stateAt, type Span } from '../evidence/states.ts';
+import { lengthOf, nextDownMs, serverAt, servingAt, stateAt, type Span } from '../evidence/states.ts';
 import { takeoverSteps } from './takeover-steps.ts';
 import type { Advice } from '../../results/advice.ts';
 
@@ -107,7 +108,7 @@ export function failedAction(stall: Stall): Claim[] {
         event: end,
         quotes,
         setting: settingsBehind(action, stall),
-        remedy: longerTimeout(action, stall),
+        remedy: timeoutAdvice(action, stall),
       } as const;
       return [
         { ...claim, fromMs, toMs, phase: isStop ? 'failed-stop' : 'failed-start' },
@@ -197,13 +198,22 @@ function primaryPeerOf({ server, toMs, resource, operation }: Action, stall: Sta
   return isPromotion && peer !== undefined ? `DRBD is still primary on ${peer}` : undefined;
 }
 
-function longerTimeout(action: Action, stall: Stall): Advice | undefined {
+/** A longer timeout only prolongs the outage if the action is stuck, so it needs evidence of progress. */
+function timeoutAdvice(action: Action, stall: Stall): Advice | undefined {
+  if (action.end?.timedOut !== true) return undefined;
+  const what = actionInWords(action);
+  const evidence = progressOf(action, stall);
+  if (evidence === undefined)
+    return { change: `Nothing shows that ${what} made progress. Find what held it up.` };
+  const sign =
+    'line' in evidence
+      ? `it was still making progress (“${evidence.line.text}”)`
+      : `it took ${inSeconds(evidence.tookMs)} when it succeeded on ${evidence.server}`;
   const name = timeoutNameOf(action, stall);
   const seconds = msOf(stall.settings[name ?? '']) / 1000;
-  if (action.end?.timedOut !== true || Number.isNaN(seconds)) return undefined;
   return {
-    change: `If ${actionInWords(action)} is only slow, a longer timeout lets it finish.`,
-    set: assignment(stall, name, `${3 * seconds}s`),
+    change: `A longer timeout may let ${what} finish: ${sign}.`,
+    set: Number.isNaN(seconds) ? undefined : assignment(stall, name, `${3 * seconds}s`),
   };
 }
 
@@ -217,6 +227,7 @@ export function managerAtWork(stall: Stall): Claim[] {
     (action) =>
       !action.hasFailed &&
       lengthOf(action) < longWaitMs &&
+      !isBesideService(action, stall) &&
       (action.toMs <= stoppedMs ? action.server === stall.holder : wasAwaited(stall, action.toMs)),
   );
   const isInPlace = during(stall, { kind: ['promoted', 'demoted'] }).length === 0;
@@ -230,4 +241,11 @@ export function managerAtWork(stall: Stall): Claim[] {
     const phase = isRelease ? 'release' : startsElsewhere ? 'other-resources' : 'restart';
     return isStep(span) ? [] : { ...span, strength: 'step', phase, server, isRoutine: true };
   });
+}
+
+/** A server that starts something while another one has the service only rejoins, e.g. as a DRBD secondary. */
+function isBesideService({ server, fromMs, isStop }: Action, stall: Stall): boolean {
+  const serving = servingAt(stall, fromMs);
+  const hasData = runningServers(stateAt(stall, fromMs), isPrimary).includes(server);
+  return !isStop && !hasData && serving.length > 0 && !serving.includes(server);
 }
