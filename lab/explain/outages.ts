@@ -13,6 +13,7 @@ import { divideStall, type Cause, type DividedStall } from './divide-stall.ts';
 import { othersWrite } from './evidence/attempts.ts';
 import { before, longWaitMs } from './evidence/events.ts';
 import type { Stall } from './evidence/stall.ts';
+import { lengthOf } from './evidence/states.ts';
 import { happeningsOf } from './story/happenings.ts';
 import { storyOf, unexplainedSpans } from './story/outage-story.ts';
 import { isTrouble, type StoryLine } from './story/story-line.ts';
@@ -118,9 +119,9 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     .filter(({ name }) => name === gap.client)
     .flatMap((each) => gapsOf(each, 0));
   const happenings = happeningsAround(gap, neighbours, divided);
-  const story = storyOf(divided, happenings, endInWords(gap, clientGaps, divided.stall));
-  const windows = windowsMeasuring(gap, record);
   const untilRepairMs = gap.startMs + 1000 * (secondsUntilRepair(record, gap) ?? Infinity);
+  const story = storyOf(divided, happenings, endInWords(gap, clientGaps, divided.stall), untilRepairMs);
+  const windows = windowsMeasuring(gap, record);
   const ownTime = { startMs: gap.startMs, endMs: Math.min(gap.endMs, untilRepairMs) };
   const actions = happenings.filter((each) => isScenarioAction(each) && each.atMs > gap.startMs - longWaitMs);
   const isInterrupted = actions.some(
@@ -128,9 +129,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   );
   // It is not known which outage has lost writes, so the first one gets a story.
   const hasLostWrites = neighbours[0] === gap && hasLoss(record.clients);
-  const unexplainedMs = sum(
-    unexplainedSpans(divided).map(({ fromMs, toMs }) => overlapMs(ownTime, fromMs, toMs)),
-  );
+  const unexplainedMs = sum(unexplainedSpans(divided, untilRepairMs).map(lengthOf));
   return {
     ...gap,
     divided,

@@ -64,6 +64,12 @@ const table = {
     colour: 7,
     ends: [['resource-starting', 'drbd']],
   },
+  'peer-probe': {
+    label: 'probe joining server',
+    endsWhen: 'Pacemaker has probed the server that has just joined, and continues',
+    colour: 6,
+    ends: [],
+  },
 
   // something fails
   replica: { label: 'wait for the replica', endsWhen: 'DRBD gives up on its peer', colour: 3, ends: [] },

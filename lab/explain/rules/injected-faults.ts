@@ -3,6 +3,7 @@ import { isInSync } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
 import { after, before, between, longWaitMs, managerActivity, matches, nextMs } from '../evidence/events.ts';
+import { progress } from '../evidence/progress.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { serverAt } from '../evidence/states.ts';
 import { hitsFencing, type FaultEffects } from '../../results/events/fault-effects.ts';
@@ -21,12 +22,7 @@ export function lastingFault(stall: Stall): Claim[] {
     const { node, subject = '', atMs } = fault;
     if (isNeverLasting(fault.effects)) return [];
     const liftedMs = nextMs(stall, atMs, { kind: 'fault-lifted', node, subject });
-    const reaction = after(
-      stall,
-      atMs,
-      (each) => matches(each, managerActivity) && each.kind !== 'peer-late',
-      { shows: 'monitor-result' },
-    );
+    const reaction = reactionTo(fault, liftedMs, stall);
     const claim = {
       fromMs: atMs,
       strength: 'differs',
@@ -60,6 +56,20 @@ export function lastingFault(stall: Stall): Claim[] {
         isRoutine: liftedMs - atMs < 2 * longWaitMs,
       },
     ];
+  });
+}
+
+/**
+ * Returns what the cluster first did about a fault. If the service simply continues on its server when the fault
+ * ends, it does not matter that the cluster has noticed the fault.
+ */
+function reactionTo({ atMs }: TimelineEvent, liftedMs: number, stall: Stall): TimelineEvent | undefined {
+  const isOverAtOnce = !stall.open && Math.abs(stall.endMs - liftedMs) <= promptMs;
+  const isRiddenOut =
+    isOverAtOnce && between(stall, atMs, stall.endMs, progress, { kind: 'fenced' }).length === 0;
+  const notices = ['peer-late', 'token-lost', ...(isRiddenOut ? ['peer-dead', 'quorum-lost'] : [])];
+  return after(stall, atMs, (each) => matches(each, managerActivity) && !notices.includes(each.kind), {
+    shows: 'monitor-result',
   });
 }
 

@@ -17,7 +17,7 @@ import {
 } from '../evidence/events.ts';
 import { inFilesOf, joinNotes, settingOf, settingsOf } from '../evidence/settings.ts';
 import { clockErrorMs, type Stall } from '../evidence/stall.ts';
-import { idleSpans, lengthOf, type Span } from '../evidence/states.ts';
+import { idleSpans, lengthOf, nextDownMs, type Span } from '../evidence/states.ts';
 import { endsStep, takeoversIn, type Takeover } from '../evidence/takeovers.ts';
 
 /**
@@ -58,12 +58,45 @@ export function followTakeover(takeover: Takeover, stall: Stall): FollowedTakeov
       continue;
     }
     const span = { fromMs: doneMs, toMs: Math.min(Math.max(doneMs, end.atMs), stall.endMs) };
-    const claim = claimFor(step, end, withoutExcess(step, span, stall), stall);
+    const rejoin = rejoinIn(span, end, stall);
+    if (rejoin !== undefined) claims.push(rejoin);
+    const ownSpan = { ...span, fromMs: rejoin?.toMs ?? span.fromMs };
+    const claim = claimFor(step, end, withoutExcess(step, ownSpan, stall), stall);
     claims.push({ ...claim, server: takeover.to, step: { ...claim.step, includes: unobserved } });
     doneMs = span.toMs;
     unobserved = [];
   }
   return { claims, doneMs, unobserved };
+}
+
+/** Pacemaker starts the next resource of a group within this time, if nothing holds it up. */
+const nextActionMs = 500;
+
+/**
+ * When a server joins, Pacemaker probes every resource there before it starts that resource anywhere
+ * (Pacemaker Explained, "Probes"). Returns the part of a step that passed in this way, before its action began.
+ */
+function rejoinIn({ fromMs, toMs }: Span, end: TimelineEvent, stall: Stall): Claim | undefined {
+  if (stall.cluster.manager !== 'pacemaker' || end.kind === 'resource-starting') return undefined;
+  const [begun] = between(stall, fromMs, toMs, { kind: 'resource-starting', node: end.node });
+  if (begun === undefined) return undefined;
+  const previousMs = lastMs(stall, fromMs, { kind: 'resource-starting', node: end.node });
+  const joined = before(stall, begun.atMs, { kind: 'peer-active', node: end.node });
+  const waitMs = begun.atMs - fromMs;
+  const hasJustJoined = joined !== undefined && joined.atMs > previousMs && previousMs > stall.startMs;
+  const isInterrupted =
+    nextMs(stall, previousMs, { kind: 'resource-stopping' }) < begun.atMs ||
+    nextDownMs(stall, end.node ?? '', previousMs) < begun.atMs;
+  if (!hasJustJoined || isInterrupted || waitMs < nextActionMs || waitMs > longestPauseMs) return undefined;
+  const span = { fromMs, toMs: begun.atMs };
+  return {
+    ...span,
+    strength: 'step',
+    phase: 'peer-probe',
+    server: joined.subject,
+    event: begun,
+    isRoutine: true,
+  };
 }
 
 /** Returns the first event that ends a step once its turn has come, or else the last one before that. */

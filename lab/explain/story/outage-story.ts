@@ -17,11 +17,13 @@ const notableStepMs = 3000;
  * Tells an outage: what happened around it, with each cause on the line of its event or on a line of its own.
  * @param happenings the lines of the run that belong to this outage
  * @param endText says how the stall ended
+ * @param repairMs when lab stepped in; Infinity if it did not
  */
 export function storyOf(
   divided: DividedStall,
   happenings: readonly StoryLine[],
   endText: string,
+  repairMs: number,
 ): StoryLine[] {
   const { stall, origin } = divided;
   const last = divided.parts.at(-1);
@@ -32,13 +34,18 @@ export function storyOf(
   const end: StoryLine = { atMs: stall.endMs, text: endText, category: 'step', setting: clientTimer };
   const withOrigin = origin === undefined ? [...happenings] : withCause([...happenings], origin, stall);
   const told = notableCauses(divided).reduce((lines, cause) => withCause(lines, cause, stall), withOrigin);
-  const unexplained = unexplainedSpans(divided).map((span) => unexplainedLine(span, stall));
+  const unexplained = unexplainedSpans(divided, repairMs).map((span) => unexplainedLine(span, stall));
   return withNeededSteps([...told, ...unexplained, end].sort((a, b) => a.atMs - b.atMs));
 }
 
-/** Returns the times of a stall that nothing explains, and that are too long to ignore. */
-export function unexplainedSpans({ parts }: DividedStall): Span[] {
-  return parts.filter((part) => part.claim === undefined && lengthOf(part) >= longWaitMs);
+/**
+ * Returns the times of a stall that nothing explains, and that are too long to ignore. They end where lab
+ * stepped in, like the outage itself.
+ */
+export function unexplainedSpans({ parts }: DividedStall, repairMs: number): Span[] {
+  return parts
+    .filter((part) => part.claim === undefined && lengthOf(part) >= longWaitMs && part.fromMs < repairMs)
+    .map(({ fromMs, toMs }) => ({ fromMs, toMs: Math.min(toMs, repairMs) }));
 }
 
 function notableCauses({ parts }: DividedStall): Cause[] {

@@ -111,7 +111,12 @@ const fenced: Describer = ({ node, subject, atMs, action }, run) => {
     runningServers(state, hasFault).length === 0 &&
     !before(run, atMs, { kind: 'order' });
   const text = `${node} fences ${subject}${isHealthy ? ', which has no fault' : ''}`;
-  return { text, category: isHealthy ? 'serious' : 'step', endsRunningServer: isRunning };
+  return {
+    text,
+    category: isHealthy ? 'serious' : 'step',
+    endsRunningServer: isRunning,
+    isNeeded: isRunning,
+  };
 };
 
 /** With SBD, no power is switched, so this is the only sign of a fencing. */

@@ -280,3 +280,24 @@ describe('the cause of an outage', () => {
     expect(story.at(-2)?.quotes?.map(({ text }) => text)).to.deep.equal(['cannot get a lock']);
   });
 });
+
+describe("the scenario's own pause", () => {
+  const pause = [
+    event(10, 'nfs01', 'fault-injected', 'freeze'),
+    event(49.9, 'nfs01', 'fault-lifted', 'freeze'),
+  ];
+
+  it('explains a stall that ends with it, although the other server has noticed it', () => {
+    const noticed = [event(13, 'nfs02', 'token-lost'), event(48, 'nfs02', 'peer-dead', 'nfs01')];
+    for (const events of [noticed.slice(0, 1), noticed])
+      expect([ids([...pause, ...events]), outage([...pause, ...events]).unexplainedSeconds]).to.deep.equal([
+        ['lasting-fault'],
+        0,
+      ]);
+  });
+
+  it('does not explain a stall in which the other server takes over', () => {
+    const takeover = [event(16, 'nfs02', 'peer-dead', 'nfs01'), begins(17, 'nfs02', 'promote', 'disk')];
+    expect(ids([...pause, ...takeover])).not.to.include('lasting-fault');
+  });
+});
