@@ -124,6 +124,8 @@ export const packagedBugs = {
   },
 } satisfies Record<string, PackagedBug>;
 
+export type BugName = keyof typeof packagedBugs;
+
 /** The release of Debian that has each version of resource-agents. */
 const releaseByAgents: Record<string, number> = { '4.12.0': 12, '4.16.0': 13 };
 
@@ -146,4 +148,10 @@ export function debianReleaseOf(configuration: Configuration): number | 'other' 
 export function hasBug(configuration: Configuration, { releases }: PackagedBug): boolean | undefined {
   const release = debianReleaseOf(configuration);
   return release === undefined ? undefined : release !== 'other' && releases.includes(release);
+}
+
+/** Like `hasBug`, but without evidence it assumes the release that the twin would run. */
+export function mayHaveBug(configuration: Configuration, bug: PackagedBug): boolean {
+  const likelyRelease = parseInt(versionOf(configuration, 'Pacemaker') ?? '') >= 3 ? 13 : 12;
+  return hasBug(configuration, bug) ?? bug.releases.includes(likelyRelease);
 }

@@ -1,7 +1,9 @@
+import { z } from 'zod';
 import {
   debianReleaseOf,
   hasBug,
   packagedBugs,
+  type BugName,
   type PackagedBug,
 } from '../../lab/own-cluster/packaged-bugs.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
@@ -13,7 +15,8 @@ import { checkEdit } from '../parts/guest/check-edit.ts';
 import { allEditions, oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
-import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
+import { portblockAgent, portblockStep } from '../parts/pacemaker/portblock-agent.ts';
+import { initiatorsEdit, iscsiTarget, portalEdit } from './correction-commands.ts';
 import type { Layout } from './layout.ts';
 import { always } from './occasions.ts';
 import { implementationOf } from './services/iscsi-implementation.ts';
@@ -28,8 +31,25 @@ export function agentsSetting({ configuration, system }: Layout): Setting {
   };
 }
 
-export function correctsAgents(settings: Settings): boolean {
-  return settings['agents'] === 'corrected';
+const bugNames = Object.keys(packagedBugs) as BugName[];
+
+export const correctionsSetting: Setting = {
+  name: 'corrections',
+  description: `The bugs that the twin corrects although agents=packaged, joined with +: ${bugNames.join(', ')}.`,
+  defaults: allEditions(''),
+  schema: z
+    .string()
+    .regex(new RegExp(`^(?:(?:${bugNames.join('|')})(?:\\+|$))+$`), `expected some of ${bugNames.join('+')}`),
+  isOptional: true,
+};
+
+/** Returns true if the twin corrects this bug. Without a bug, returns true if it corrects all. */
+export function correctsAgents(settings: Settings, bug?: PackagedBug): boolean {
+  const listed = String(settings['corrections'] ?? '').split('+');
+  return (
+    settings['agents'] === 'corrected' ||
+    bugNames.some((name) => packagedBugs[name] === bug && listed.includes(name))
+  );
 }
 
 /** A fix for a bug in one of Debian's packages. */
@@ -53,7 +73,6 @@ function firstOfType(type: string, implementation?: string): Correction['neededA
 }
 
 const agents = '/usr/lib/ocf/resource.d';
-const iscsiTarget = `${agents}/heartbeat/iSCSITarget`;
 const packagedHint = 'use --set agents=packaged to run the agents unchanged';
 const onRelease: Occasion = { events: ['unmounted', 'release-begun', 'resource-failed'] };
 
@@ -66,7 +85,8 @@ const corrections: readonly Correction[] = [
   },
   {
     bug: packagedBugs.portblock,
-    neededAt: firstOfType('portblock'),
+    neededAt: ({ configuration }) =>
+      resourcesOf(configuration, 'portblock').find(({ agent }) => agent !== portblockAgent)?.at,
     when: always,
     steps: (nodes) => [
       portblockStep(nodes, packagedHint),
@@ -79,7 +99,7 @@ const corrections: readonly Correction[] = [
     when: always,
     steps: (nodes) => [
       run(nodes, 'Let the agent create the default portal', [
-        `sed -i 's/if \\[ $portal != \${OCF_RESKEY_portals_default} \\] ;/if true;/' ${iscsiTarget}`,
+        portalEdit,
         checkEdit(iscsiTarget, ['if true; then'], packagedHint),
       ]),
     ],
@@ -90,7 +110,7 @@ const corrections: readonly Correction[] = [
     when: always,
     steps: (nodes) => [
       run(nodes, 'Let the agent admit all initiators by default', [
-        `sed -i 's/allowed_initiators=ALL}/allowed_initiators:-ALL}/' ${iscsiTarget}`,
+        initiatorsEdit,
         checkEdit(iscsiTarget, ['allowed_initiators:-ALL}'], packagedHint),
       ]),
     ],
@@ -131,13 +151,16 @@ export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] 
       "Debian's nfsnotify does not notify clients, so the twin may lose NFSv3 locks that your cluster would keep.",
       { what: "Debian's nfsnotify, which notifies nobody", when: { events: ['lock-lost'] }, isHarsher: true },
     );
-  return corrections.flatMap(({ bug, neededAt, when, steps }) => {
+  const copy = resourcesOf(configuration).find(({ agent }) => agent === portblockAgent);
+  if (copy !== undefined)
+    addCaveat(copy.at, `${portblockAgent} is lab's corrected copy of portblock.`, 'routine');
+  const ofBugs = corrections.flatMap(({ bug, neededAt, when, steps }) => {
     const at = bug.releases.includes(system.release) ? neededAt(layout) : undefined;
     if (at === undefined) return [];
     const { part, flaw } = bug;
     const isMet = bug.placeIn(configuration) !== undefined;
     const original = `Debian ${system.release}'s ${part}`;
-    if (!correctsAgents(settings)) {
+    if (!correctsAgents(settings, bug)) {
       const reliance: Reliance = { what: `${original}, which ${flaw}`, when, isHarsher: true };
       if (isMet)
         addCaveat(
@@ -147,6 +170,10 @@ export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] 
         );
       return [];
     }
+    if (!correctsAgents(settings)) {
+      addCaveat(at, `${part} is corrected, because it ${flaw}.`);
+      return steps?.(nodes) ?? [];
+    }
     const mayHideBug = isMet && hasBug(configuration, bug) !== false;
     addCaveat(
       at,
@@ -155,4 +182,5 @@ export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] 
     );
     return steps?.(nodes) ?? [];
   });
+  return [...(copy === undefined ? [] : [portblockStep(nodes, packagedHint)]), ...ofBugs];
 }

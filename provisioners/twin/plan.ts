@@ -23,8 +23,8 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
   const [{ clientSetup }] = testedServices;
   const clients = testedServices.flatMap((each) => each.clientSetup.clients);
   const hasOwnPackages = (design.options.debs ?? design.options.apt) !== undefined;
-  const hasAgentBugs = !correctsAgents(settings) && !hasOwnPackages;
-  for (const { layout } of testedServices) ensureTargetsServe(layout, settings, hasAgentBugs);
+  for (const { layout } of testedServices)
+    ensureTargetsServe(layout, settings, (bug) => !correctsAgents(settings, bug) && !hasOwnPackages);
   const prepared = [
     ...twinServices.flatMap((service) => service.prepare?.(design, settings) ?? []),
     ...testedServices.flatMap((each) => each.clientSetup.preparation ?? []),

@@ -14,7 +14,7 @@ import { stackOf } from '../model/stack-of.ts';
 import { writeIntervalSetting, sizeSetting } from '../parts/cluster/cluster-settings.ts';
 import { versionsOf } from '../parts/guest/system.ts';
 import { additionsOf } from './additions.ts';
-import { agentsSetting } from './corrections.ts';
+import { agentsSetting, correctionsSetting } from './corrections.ts';
 import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
@@ -169,6 +169,7 @@ function settingsOf(design: Design): Setting[] {
     withDefault(sizeSetting(usualDiskMib), usualDiskMib * volumes * (1 + databases)),
     withDefault(writeIntervalSetting, testedServices[0].clientSetup.records === undefined ? 100 : 250),
     agentsSetting(design),
+    correctionsSetting,
     ...additionsOf(configuration),
   ];
   const tunablesByServer = servers.map((each) => tunablesOf(each.configuration));

@@ -1,7 +1,5 @@
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
-import { addToEveryResource } from '../../lab/own-cluster/formats/drbd-dialects.ts';
 import {
-  isOn,
   statementsOf,
   valueOf,
   wordPattern,
@@ -14,6 +12,10 @@ import type { Settings } from '../../lab/stack.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { memoised } from '../../lab/util/memoised.ts';
 import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
+import { editCorosync } from './patch/languages/corosync.ts';
+import { editDrbd } from './patch/languages/drbd.ts';
+import { editKeepalived } from './patch/languages/keepalived.ts';
+import { spliced, type Splice } from './patch/languages/splice.ts';
 import { hasSeveralValues, tunablesOf, type Tunable } from './tunables.ts';
 
 /**
@@ -74,53 +76,38 @@ export function tunedText(source: Source, configuration: Configuration, settings
       lines[option.at.line - 1] = parts.before + text + parts.after;
     }
   const text = lines.join('\n');
-  const added = addedOptions(configuration, settings);
-  if (source.kind === 'drbd')
-    return addedToDrbd({ ...source, text }, configuration, new Map(added), settings);
-  if (source.kind === 'corosync') return added.reduce(addedToCorosync, text);
-  return source.kind === 'keepalived' ? added.reduce(addedToKeepalived, text) : text;
+  const added = [...addedOptions(configuration, settings), ...fenceHandlersFor(configuration, settings)];
+  return added.reduce(
+    (before, [name, value]) => spliced(before, additionTo(source, before, name, value)),
+    text,
+  );
 }
 
-function addedToDrbd(
-  source: Source,
-  { cib, drbd }: Configuration,
-  added: Map<string, string>,
-  settings: Settings,
-): string {
+function additionTo({ kind }: Source, text: string, name: string, value: string): Splice[] {
+  const [, drbdName = ''] = /^drbd\.(.*)/.exec(name) ?? [];
+  if (kind === 'drbd' && sectionOf(drbdSections, drbdName) !== undefined)
+    return editDrbd(text, { kind, name: drbdName, value }, { isNine: false, resourcesWithOption: [] });
+  const section = sectionOf(corosyncSections, name);
+  if (kind === 'corosync' && section !== undefined)
+    return editCorosync(text, { kind, section, name, value }) ?? [];
+  return kind === 'keepalived' && !name.includes('.') ? editKeepalived(text, { kind, name, value }) : [];
+}
+
+/**
+ * Returns the settings that add Pacemaker's fence handlers, if these settings turn DRBD's fencing on. Without
+ * them, DRBD would block every takeover.
+ */
+export function fenceHandlersFor({ cib, drbd }: Configuration, settings: Settings): [string, string][] {
   const inFiles = (name: string) => (drbd?.resources ?? []).map(({ options }) => valueOf(options, name));
   const fences = (policy: unknown = 'dont-care'): boolean => policy !== 'dont-care';
   const turnsFencingOn =
     !inFiles('fencing').some(fences) &&
     fences(settings['drbd.fencing']) &&
     !differsBetweenFiles(settings, 'drbd.fencing');
-  // If --set turns fencing on, add Pacemaker's fence handlers too. Without them, DRBD would block every
-  // takeover.
-  if (cib && turnsFencingOn && inFiles('fence-peer').includes(undefined))
-    for (const name of drbdSections.handlers.filter((each) => !added.has(`drbd.${each}`)))
-      added.set(`drbd.${name}`, inFiles(name).find(Boolean) ?? `/usr/lib/drbd/crm-${name}.sh`);
-  const sections = [...added].flatMap(([setting, value]) => {
-    const [, name = ''] = /^drbd\.(.*)/.exec(setting) ?? [];
-    const section = sectionOf(drbdSections, name);
-    return section ? `${section} { ${name} ${section === 'handlers' ? `"${value}"` : value}; }` : [];
-  });
-  if (sections.length === 0) return source.text;
-  const lines = addToEveryResource(statementsOf(source), sections.join(' '));
-  return lines.map(({ text }) => `${text}\n`).join('');
-}
-
-function addedToCorosync(text: string, [name, value]: [string, string]): string {
-  const section = sectionOf(corosyncSections, name);
-  if (section === undefined) return text;
-  return text.replace(new RegExp(`^[ \\t]*${section}\\s*\\{`, 'm'), `$&\n    ${name}: ${value}`);
-}
-
-function addedToKeepalived(text: string, [name, value]: [string, string]): string {
-  const isForAnotherFile = name.includes('.');
-  if (isForAnotherFile || (name === 'nopreempt' && !isOn(value))) return text;
-  const line = name === 'nopreempt' ? name : `${name} ${value}`;
-  // Start every server as BACKUP, because keepalived ignores nopreempt and preempt_delay with `state MASTER`.
-  const asBackup = name.includes('preempt') ? text.replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP') : text;
-  return asBackup.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/gm, `$&\n    ${line}\n`);
+  if (!cib || !turnsFencingOn || !inFiles('fence-peer').includes(undefined)) return [];
+  return drbdSections.handlers
+    .filter((name) => !(`drbd.${name}` in settings))
+    .map((name) => [`drbd.${name}`, inFiles(name).find(Boolean) ?? `/usr/lib/drbd/crm-${name}.sh`]);
 }
 
 /** Returns the last line in the user's files that sets each setting. */

@@ -1,8 +1,7 @@
 // Finds what a twin would correct, so that a pass of the twin says nothing about it.
 import { hostEntriesOf } from '../formats/hosts.ts';
 import { peerNamesOf } from '../nodes.ts';
-import { hasBug, packagedBugs, type PackagedBug } from '../packaged-bugs.ts';
-import { versionOf } from '../versions.ts';
+import { hasBug, mayHaveBug, packagedBugs, type PackagedBug } from '../packaged-bugs.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 
 const hiddenByTwin = 'The twin corrects this, so its runs do not show it.';
@@ -10,14 +9,10 @@ const hiddenByTwin = 'The twin corrects this, so its runs do not show it.';
 export const packagedBug: Rule = (configuration) =>
   Object.values(packagedBugs).flatMap((bug: PackagedBug) => {
     const at = bug.placeIn(configuration);
-    const isAffected = at && hasBug(configuration, bug);
-    if (at === undefined || isAffected === false) return [];
+    if (at === undefined || !mayHaveBug(configuration, bug)) return [];
     const { releases, part, flaw, consequence, remedy } = bug;
-    // Without further evidence, assume the release that the twin would run.
-    const likelyRelease = parseInt(versionOf(configuration, 'Pacemaker') ?? '') >= 3 ? 13 : 12;
-    if (isAffected === undefined && !releases.includes(likelyRelease)) return [];
     const system = `Debian ${releases.join(' or ')}`;
-    const isSure = isAffected === true;
+    const isSure = hasBug(configuration, bug) === true;
     return finding('packaged-bug', severityOf(bug, isSure), at, {
       message: isSure
         ? `On your release of Debian, ${part} ${flaw}.`

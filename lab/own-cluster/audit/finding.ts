@@ -37,6 +37,8 @@ export interface AuditFinding extends Place {
   followsFrom?: FindingId;
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
   set?: string[];
+  /** The address resource that starts too early. Not printed. */
+  earlyAddress?: string;
   /** True for a stand-in that nearly every twin has. The terminal leaves it out. Not printed. */
   isRoutine?: boolean;
   /** All the files that a `not-read` note is about. */
@@ -70,7 +72,16 @@ export function keepsFromStarting({ id, severity, preventsStart }: AuditFinding)
 
 /** Returns a finding without the fields that are internal to the audit. */
 export function printable(whole: AuditFinding): AuditFinding {
-  const { isNotReproducedByTwin, preventsStart, isRoutine, about, followsFrom, set, ...printed } = whole;
+  const {
+    isNotReproducedByTwin,
+    preventsStart,
+    isRoutine,
+    about,
+    followsFrom,
+    set,
+    earlyAddress,
+    ...printed
+  } = whole;
   return printed;
 }
 

@@ -20,6 +20,7 @@ export const addressBeforeLun: Rule = (configuration, toolResults) => {
       consequence,
       remedy: `Start the address last, or keep port ${port} closed with portblock until all LUNs are active.`,
       about: targetAndItsLuns(configuration, lateShare, shares),
+      earlyAddress: address.id,
     });
   });
 };

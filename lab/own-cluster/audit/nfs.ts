@@ -200,5 +200,6 @@ export const addressBeforeExport: Rule = (configuration, toolResults) =>
       remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is active.',
       // The report of a run cites this finding only if one of these exports was missing.
       about: shares.map(({ id }) => id),
+      earlyAddress: address.id,
     });
   });

@@ -20,9 +20,10 @@ const discardingPolicies = /^(?:discard-(?!zero)|violently|call-pri-lost)/;
 
 export const riskyOptions: Rule = (configuration) =>
   drbdOptionLists(configuration).flatMap((options) => {
-    const discards = ['0', '1', '2']
-      .map((n) => optionOf(options, `after-sb-${n}pri`))
-      .find((each) => discardingPolicies.test(each?.value ?? ''));
+    const discarding = ['0', '1', '2']
+      .flatMap((n) => optionOf(options, `after-sb-${n}pri`) ?? [])
+      .filter(({ value }) => discardingPolicies.test(value));
+    const [discards] = discarding;
     const unfence = optionOf(options, 'after-resync-target');
     const wait = optionOf(options, 'wfc-timeout');
     const hasFencingPolicy = (valueOf(options, 'fencing') ?? 'dont-care') !== 'dont-care';
@@ -34,7 +35,7 @@ export const riskyOptions: Rule = (configuration) =>
             'Unless fencing prevents every split brain, DRBD can discard acknowledged writes before an operator can review them.',
           remedy:
             'Use disconnect or consensus, with after-sb-0pri discard-zero-changes, and resolve split brains by hand.',
-          set: [`drbd.${discards.name}=disconnect`],
+          set: discarding.map(({ name }) => `drbd.${name}=disconnect`),
         }),
       unfence?.value.includes('unfence-peer') === true &&
         finding('racy-unfencing', 'note', unfence.at, {

@@ -55,15 +55,6 @@ export function translateTo84(lines: readonly Line[]): Line[] {
   return toLines(rewrite(parse(withoutSyncer(lines)), translate));
 }
 
-/** Returns the lines with the sections in `text`, e.g. `net { timeout 30; }`, added to every resource. */
-export function addToEveryResource(lines: readonly Line[], text: string): Line[] {
-  const extended = (resource: Statement): Statement => ({
-    ...resource,
-    inner: mergeSections([...(resource.inner ?? []), ...parse([{ text, at: resource.at }])]),
-  });
-  return toLines(parse(lines).map((each) => (each.words[0] === 'resource' ? extended(each) : each)));
-}
-
 function parse(lines: readonly Line[]): Statement[] {
   const top: Statement[] = [];
   const open = [top];

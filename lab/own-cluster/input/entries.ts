@@ -17,7 +17,7 @@ export interface Entry {
   read?: () => Promise<Buffer>;
 }
 
-const archiveName = /\.(?:tar(?:\.\w+)?|t[gbx]z2?)$/i;
+export const archiveName = /\.(?:tar(?:\.\w+)?|t[gbx]z2?)$/i;
 const unpackers = { '1f8b': 'gzip', '425a68': 'bzip2', fd377a58: 'xz', '28b52ffd': 'zstd' };
 const ignoredFolders = ['.git', '.lab', 'lab-results', 'node_modules'];
 

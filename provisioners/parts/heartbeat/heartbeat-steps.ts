@@ -74,13 +74,18 @@ export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
  * (Type=simple) would stop the new process.
  */
 export function startClusterSteps(servers: readonly string[]): PlanStep[] {
-  return [
-    patchMessageWritesStep(servers),
-    file(servers, '/etc/systemd/system/heartbeat.service.d/lab.conf', '[Service]\nRemainAfterExit=yes\n', {
+  return [patchMessageWritesStep(servers), keepRestartedHeartbeatStep(servers), startHeartbeatStep(servers)];
+}
+
+export function keepRestartedHeartbeatStep(servers: readonly string[]): PlanStep {
+  return file(
+    servers,
+    '/etc/systemd/system/heartbeat.service.d/lab.conf',
+    '[Service]\nRemainAfterExit=yes\n',
+    {
       why: 'heartbeat restarts itself after a partition. The packaged unit would stop the new process, so that no server is active.',
-    }),
-    startHeartbeatStep(servers),
-  ];
+    },
+  );
 }
 
 export function startHeartbeatStep(servers: readonly string[]): PlanStep {

@@ -21,21 +21,20 @@ export const idleCommand =
  */
 export const noFailedStartCommand = `if ${statusCommand} | grep -q '<failure .* task="start"'; then crm_mon -1r >&2; exit 1; fi`;
 
+const handler = '/usr/lib/drbd/crm-fence-peer.sh';
+const timestampsToWords =
+  'case $in_ccm in 0) in_ccm=false;; [1-9]*) in_ccm=true;; esac; case $crmd in 0) crmd=offline;; [1-9]*) crmd=online;; esac';
+export const fencePeerEdit = `sed -i '/# if it is not enabled, no point in waiting for it/i ${timestampsToWords}' ${handler}`;
+
 /**
  * Patches DRBD's crm-fence-peer.sh on Debian 13, so that it understands the node states of newer Pacemaker
  * releases.
  */
 export function fencePeerStep(servers: readonly string[], hint = packagedVersionHint): RunStep {
-  const handler = '/usr/lib/drbd/crm-fence-peer.sh';
-  const timestampsToWords =
-    'case $in_ccm in 0) in_ccm=false;; [1-9]*) in_ccm=true;; esac; case $crmd in 0) crmd=offline;; [1-9]*) crmd=online;; esac';
   return run(
     servers,
     'Patch crm-fence-peer.sh for the node state format of Pacemaker 3',
-    [
-      `sed -i '/# if it is not enabled, no point in waiting for it/i ${timestampsToWords}' ${handler}`,
-      checkEdit(handler, ['[1-9]*) crmd=online'], hint),
-    ],
+    [fencePeerEdit, checkEdit(handler, ['[1-9]*) crmd=online'], hint)],
     {
       why: 'Since 2.1.7, Pacemaker records node states as timestamps, but drbd-utils 9.22 expects words such as "online". The handler would wait 90 s for a fenced peer.',
     },

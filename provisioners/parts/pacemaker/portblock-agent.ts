@@ -14,6 +14,15 @@ interface PortblockLayout {
 /** The name of lab's corrected copy of the portblock agent. */
 export const portblockAgent = 'ocf:lab:portblock';
 
+/** The script of sed that corrects the agent. It changes nothing in a newer one. */
+export const portblockEdit = 's/\\^DROP${w}${1}/^DROP${w}[a-z0-9]*/';
+
+export const portblockCopyCommands: readonly string[] = [
+  `mkdir -p ${agents}/lab`,
+  `sed '${portblockEdit}' ${agents}/heartbeat/portblock > ${agents}/lab/portblock`,
+  `chmod 755 ${agents}/lab/portblock`,
+];
+
 /**
  * Copies the agent `portblock` with a correction. The agent in resource-agents 4.12 looks for its rule as
  * `DROP tcp`, but iptables 1.8.9 prints `DROP 6`. So it never finds the rule, and never removes it
@@ -25,12 +34,7 @@ export function portblockStep(servers: readonly string[], hint = packagedVersion
   return run(
     servers,
     'Install a corrected copy of the agent portblock',
-    [
-      `mkdir -p ${agents}/lab`,
-      `sed 's/\\^DROP\${w}\${1}/^DROP\${w}[a-z0-9]*/' ${agents}/heartbeat/portblock > ${agents}/lab/portblock`,
-      `chmod 755 ${agents}/lab/portblock`,
-      checkEdit(`${agents}/lab/portblock`, workingPatterns, hint),
-    ],
+    [...portblockCopyCommands, checkEdit(`${agents}/lab/portblock`, workingPatterns, hint)],
     {
       why: 'The packaged agent does not recognise the rules of iptables 1.8.9, and would leave the port closed.',
     },

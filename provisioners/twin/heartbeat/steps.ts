@@ -1,5 +1,6 @@
 import { dirname } from 'node:path/posix';
 import { wordsOf } from '../../../lab/own-cluster/formats/heartbeat.ts';
+import { packagedBugs } from '../../../lab/own-cluster/packaged-bugs.ts';
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { sourcesOf } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
@@ -9,6 +10,7 @@ import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import {
   authKeysStep,
+  keepRestartedHeartbeatStep,
   startClusterSteps,
   startHeartbeatStep,
 } from '../../parts/heartbeat/heartbeat-steps.ts';
@@ -52,8 +54,16 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
     }),
     ...fencingSteps(layout, settings),
     ...scriptSteps(layout, settings),
-    ...(correctsAgents(settings) ? startClusterSteps(nodes) : [startHeartbeatStep(nodes)]),
+    ...startSteps(nodes, settings),
   ];
+}
+
+function startSteps(nodes: readonly string[], settings: Settings): PlanStep[] {
+  if (correctsAgents(settings)) return startClusterSteps(nodes);
+  const ofUnit = correctsAgents(settings, packagedBugs.heartbeatUnit)
+    ? [keepRestartedHeartbeatStep(nodes)]
+    : [];
+  return [...ofUnit, startHeartbeatStep(nodes)];
 }
 
 function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
@@ -70,7 +80,8 @@ function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
     const script = (text: string): PlanStep =>
       file(layout.nodes, `/etc/ha.d/resource.d/${type}`, text, { mode: 0o755 });
     const hasInitScript = programOf(layout, resource)?.initScript === type;
-    if ((hasInitScript && !correctsAgents(settings)) || !reportIfReplaced(layout, resource)) return [];
+    const bug = kindOf(resource) === 'nfs' ? packagedBugs.nfsScript : undefined;
+    if ((hasInitScript && !correctsAgents(settings, bug)) || !reportIfReplaced(layout, resource)) return [];
     if (unit === undefined) return script(program('idle-resource.sh'));
     return script(kindOf(resource) === 'nfs' ? nfsResourceScript() : program('unit-resource.sh', { unit }));
   });

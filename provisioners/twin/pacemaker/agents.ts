@@ -5,6 +5,7 @@ import { kindOf, isPromotable, type ResourceKind } from '../../../lab/own-cluste
 import type { Element } from '../../../lab/own-cluster/tools/element.ts';
 import type { Reliance } from '../../../lab/results/cluster/twin-facts.ts';
 import { setAgent } from '../../parts/pacemaker/pacemaker-cib.ts';
+import { portblockAgent } from '../../parts/pacemaker/portblock-agent.ts';
 import { kdumpSeconds, standInFor } from '../fencing/power-switch.ts';
 import { fenceReliances } from '../fencing/reliances.ts';
 import { NoTwinError } from '../input.ts';
@@ -54,7 +55,7 @@ interface Adaptation {
  * a stand-in.
  */
 export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
-  if (runsUnchanged(layout, resource) || resource.agent === watchdogAgent) return;
+  if (runsUnchanged(layout, resource) || [watchdogAgent, portblockAgent].includes(resource.agent)) return;
   const before = pairsOf(primitive);
   const { notes, reason, translated = [], weight, reliances } = adapt(layout, resource, primitive);
   const after = pairsOf(primitive);

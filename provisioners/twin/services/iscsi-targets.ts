@@ -1,3 +1,4 @@
+import { packagedBugs, type PackagedBug } from '../../../lab/own-cluster/packaged-bugs.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { iscsiPort } from '../../parts/iscsi/iscsi-initiator.ts';
@@ -8,10 +9,14 @@ import { implementationOf } from './iscsi-implementation.ts';
 
 /**
  * Checks that the clients will be able to log in to their target.
- * @param hasBugs whether the twin runs Debian's agent without corrections
+ * @param keeps returns true if the twin runs Debian's agent with this bug
  * @throws NoTwinError if they will not
  */
-export function ensureTargetsServe(layout: Layout, settings: Settings, hasBugs: boolean): void {
+export function ensureTargetsServe(
+  layout: Layout,
+  settings: Settings,
+  keeps: (bug: PackagedBug) => boolean,
+): void {
   const { configuration, group, networks } = layout;
   const agents = resourcesOf(configuration, 'target', 'lun').filter(({ type }) => type.startsWith('iSCSI'));
   const lio = agents.find((each) => implementationOf(configuration, each) === 'lio-t');
@@ -25,7 +30,8 @@ export function ensureTargetsServe(layout: Layout, settings: Settings, hasBugs: 
   if (target === undefined || layout.serviceType.protocol !== 'iscsi') return;
   const { id, at } = target;
   if (lio === undefined) {
-    if (!hasBugs || paramOf(target, 'allowed_initiators', settings) !== undefined) return;
+    if (!keeps(packagedBugs.initiators) || paramOf(target, 'allowed_initiators', settings) !== undefined)
+      return;
     throw new NoTwinError(
       at,
       `Debian's iSCSITarget lets tgt admit no initiator, because ${id} has no allowed_initiators`,
@@ -37,7 +43,7 @@ export function ensureTargetsServe(layout: Layout, settings: Settings, hasBugs: 
   const portals = (paramOf(target, 'portals', settings) ?? anyAddress)
     .split(/\s+/)
     .map((portal) => (portal.includes(':') ? portal : `${portal}:${iscsiPort}`));
-  if (portals.includes(wanted) || (portals.includes(anyAddress) && !hasBugs)) return;
+  if (portals.includes(wanted) || (portals.includes(anyAddress) && !keeps(packagedBugs.portal))) return;
   throw new NoTwinError(
     at,
     portals.includes(anyAddress)

@@ -1,0 +1,61 @@
+// The commands that correct the packaged bugs on a user's servers. Each does no harm on a system without its bug,
+// or if it is repeated.
+import type { BugName } from '../../lab/own-cluster/packaged-bugs.ts';
+import { nfsResourceScript } from '../parts/nfs/nfs-server.ts';
+import { fencePeerEdit } from '../parts/pacemaker/pacemaker-steps.ts';
+import { portblockEdit } from '../parts/pacemaker/portblock-agent.ts';
+
+export const iscsiTarget = '/usr/lib/ocf/resource.d/heartbeat/iSCSITarget';
+export const portalEdit = `sed -i 's/if \\[ $portal != \${OCF_RESKEY_portals_default} \\] ;/if true;/' ${iscsiTarget}`;
+export const initiatorsEdit = `sed -i 's/allowed_initiators=ALL}/allowed_initiators:-ALL}/' ${iscsiTarget}`;
+
+const initScript = '/etc/init.d/nfs-kernel-server';
+const nfsScript = '/etc/ha.d/resource.d/nfs-kernel-server';
+const heartbeatDropIns = '/etc/systemd/system/heartbeat.service.d';
+const afterUpgrade = 'Repeat this after an upgrade of the package.';
+
+export const correctionCommands: Record<BugName, { command: () => string; note?: string }> = {
+  portblock: {
+    command: () => `sed -i '${portblockEdit}' /usr/lib/ocf/resource.d/heartbeat/portblock`,
+    note: afterUpgrade,
+  },
+  portal: {
+    // Other systems let LIO create the default portal, and the agent would fail to create it again.
+    command: () => `if grep -qE '^1[23]\\.' /etc/debian_version 2>/dev/null; then ${portalEdit}; fi`,
+    note: afterUpgrade,
+  },
+  initiators: { command: () => initiatorsEdit, note: afterUpgrade },
+  nfsAgent: {
+    command: () => `if [ -d /run/systemd/system ] && [ -e ${initScript} ]; then chmod 644 ${initScript}; fi`,
+  },
+  fsidd: {
+    command: () =>
+      'if systemctl is-enabled --quiet fsidd.service 2>/dev/null; then systemctl disable --now fsidd.service; fi',
+    note: 'Leave it out if you export NFS mounts again, which needs fsidd.',
+  },
+  nfsScript: {
+    command: () =>
+      [
+        `if systemctl cat nfsdcld.service >/dev/null 2>&1 && [ ! -e ${nfsScript} ]; then`,
+        `cat >${nfsScript} <<'END'`,
+        nfsResourceScript().trimEnd(),
+        'END',
+        `chmod 755 ${nfsScript}`,
+        'fi',
+      ].join('\n'),
+  },
+  fencePeer: {
+    command: () => `grep -qF '[1-9]*) crmd=online' /usr/lib/drbd/crm-fence-peer.sh || ${fencePeerEdit}`,
+    note: afterUpgrade,
+  },
+  heartbeatUnit: {
+    command: () =>
+      [
+        'if [ -d /run/systemd/system ]; then',
+        `  mkdir -p ${heartbeatDropIns}`,
+        `  printf '[Service]\\nRemainAfterExit=yes\\n' >${heartbeatDropIns}/lab.conf`,
+        '  systemctl daemon-reload',
+        'fi',
+      ].join('\n'),
+  },
+};

@@ -1,0 +1,201 @@
+// Edits a shell script with commands of pcs. What has no place in a command of the script becomes a new command.
+import {
+  CannotEdit,
+  type AttributeEdit,
+  type CibEdit,
+  type CorosyncEdit,
+  type DefaultEdit,
+  type OperationEdit,
+} from '../edit.ts';
+import { currentRole } from './crmsh.ts';
+import { insert, linesAtEnd, linesBelow, lineStart, type Splice } from './splice.ts';
+import {
+  clausesOf,
+  isPair,
+  newValue,
+  pairsNamed,
+  pairsText,
+  pairText,
+  statementsIn,
+  textBefore,
+  valueIn,
+  wordsAfter,
+  type Word,
+} from './statements.ts';
+
+/**
+ * Returns the arguments of pcs that make an edit.
+ * @param isOld true for a pcs before 0.10.7, which has no `defaults update`
+ */
+export function pcsArguments(edit: CibEdit, isOld: boolean): string {
+  const update = isOld ? '' : 'update ';
+  switch (edit.kind) {
+    case 'property':
+      return `property set ${pairText(edit.name, edit.value)}`;
+    case 'rsc_defaults':
+      return `resource defaults ${update}${pairText(edit.name, edit.value)}`;
+    case 'op_defaults':
+      return `resource op defaults ${update}${pairText(edit.name, edit.value)}`;
+    case 'param':
+      return `${edit.isFenceDevice ? 'stonith' : 'resource'} update ${edit.id} ${pairText(edit.name, edit.value)}`;
+    case 'meta':
+      return `${edit.isFenceDevice ? `stonith update ${edit.id} meta` : `resource meta ${edit.id}`} ${pairText(edit.name, edit.value)}`;
+    case 'operation':
+      // pcs replaces the whole operation, so all its options are repeated.
+      return `resource update ${edit.id} op ${edit.action} ${pairsText(edit.options)}`;
+    case 'resource': {
+      const { id, agent, params, monitorInterval } = edit.resource;
+      const { position } = edit;
+      const inGroup = position ? ` --group ${position.group} --${position.side} ${position.member}` : '';
+      return `resource create ${id} ${agent} ${pairsText(params)} op monitor interval=${monitorInterval}${inGroup}`;
+    }
+    case 'move':
+      return `resource group add ${edit.position.group} ${edit.id} --${edit.position.side} ${edit.position.member}`;
+    case 'order':
+      return `constraint order ${edit.leader} then ${edit.follower}`;
+    case 'colocation':
+      return `constraint colocation add ${edit.follower} with ${edit.leader}`;
+  }
+}
+
+/** Returns true if a script sets defaults in the syntax of an old pcs. */
+export const hasOldSyntax = (text: string): boolean =>
+  /\bdefaults +[\w-]+=|\bresource master\b|--master\b/.test(text);
+
+interface PcsCall {
+  /** The word `pcs`, followed by `-f file` if the command has that. */
+  program: [Word, ...Word[]];
+  words: Word[];
+}
+
+function callsIn(text: string): PcsCall[] {
+  return statementsIn(text).flatMap((statement): PcsCall[] => {
+    const start = statement.findIndex((each) => !/^(?:\$|sudo)$/.test(each.text));
+    const [pcs, ...rest] = statement.slice(start);
+    if (pcs === undefined || !/^(?:\S*\/)?pcs$/.test(pcs.text)) return [];
+    const fileWords = rest[0]?.text === '-f' ? 2 : 0;
+    return [{ program: [pcs, ...rest.slice(0, fileWords)], words: rest.slice(fileWords) }];
+  });
+}
+
+const startsWith = ({ words }: PcsCall, pattern: RegExp): boolean =>
+  pattern.test(words.map(({ text }) => `${text} `).join(''));
+
+/** Returns the splices that make an edit in one of the script's commands; undefined if none has a place for it. */
+export function editPcsCommand(text: string, edit: CibEdit): Splice[] | undefined {
+  switch (edit.kind) {
+    case 'property':
+    case 'rsc_defaults':
+    case 'op_defaults':
+      return replaceDefault(text, edit);
+    case 'param':
+    case 'meta':
+      return setAttribute(text, edit);
+    case 'operation':
+      return setOperation(text, edit);
+    default:
+      return undefined;
+  }
+}
+
+const defaultCommands = {
+  property: /^property set /,
+  rsc_defaults: /^resource defaults (?!set )/,
+  op_defaults: /^resource op defaults (?!set )/,
+};
+
+function replaced(text: string, written: readonly Word[], name: string, value: string): Splice[] | undefined {
+  return written.length === 0 ? undefined : written.map((each) => newValue(text, each, name, value));
+}
+
+function replaceDefault(text: string, { kind, name, value }: DefaultEdit): Splice[] | undefined {
+  const calls = callsIn(text).filter((each) => startsWith(each, defaultCommands[kind]));
+  const written = calls.flatMap(({ words }) => pairsNamed(words, name));
+  return replaced(text, written, name, value);
+}
+
+/** Returns the clauses of the commands that create or change a resource, without those for its clone. */
+function clausesAbout(text: string, id: string) {
+  return callsIn(text)
+    .filter(
+      (each) =>
+        startsWith(each, /^(?:resource|stonith) (?:create|update|meta) /) && each.words[2]?.text === id,
+    )
+    .flatMap(({ words }) => {
+      const verb = words[1]?.text;
+      const end = words.findIndex(
+        (each, n) => n > 2 && /^(?:--)?(?:clone|promotable|master)$/.test(each.text),
+      );
+      return clausesOf(end < 0 ? words : words.slice(0, end), ['op', 'meta']).map((clause) => ({
+        verb,
+        kind: clause.keyword?.text ?? (verb === 'meta' ? 'meta' : 'param'),
+        words: clause.words,
+      }));
+    });
+}
+
+function setAttribute(text: string, { kind, id, name, value }: AttributeEdit): Splice[] | undefined {
+  const clauses = clausesAbout(text, id).filter((each) => each.kind === kind);
+  const written = clauses.flatMap(({ words }) => pairsNamed(words, name));
+  if (written.length > 0) return replaced(text, written, name, value);
+  const words = clauses.find(({ verb }) => verb === 'create')?.words ?? [];
+  const agent = kind === 'param' ? words[3] : undefined;
+  const last = words.findLast(isPair) ?? agent;
+  return last && [wordsAfter(text, last, pairText(name, value))];
+}
+
+function setOperation(text: string, { id, action, role, name, value }: OperationEdit): Splice[] | undefined {
+  const operations: Word[][] = [];
+  // One `op` may be followed by several operations.
+  for (const word of clausesAbout(text, id).flatMap((each) => (each.kind === 'op' ? each.words : [])))
+    if (isPair(word)) operations.at(-1)?.push(word);
+    else operations.push([word]);
+  const words = operations.findLast(
+    (each) => each[0]?.text === action && currentRole(valueIn(each, 'role')) === currentRole(role),
+  );
+  const last = words?.at(-1);
+  if (words === undefined || last === undefined) return undefined;
+  return (
+    replaced(text, pairsNamed(words, name), name, value) ?? [insert(last.to, ` ${pairText(name, value)}`)]
+  );
+}
+
+/** Adds a command after the last one that configures the cluster. */
+export function addPcsCommand(text: string, pcsArgumentsText: string): Splice[] {
+  const configures =
+    /^(?:(?:resource|stonith|constraint|property) (?!show|status|config|cleanup)\S|cluster \S*push)/;
+  const last = callsIn(text).findLast((each) => startsWith(each, configures));
+  const prefix = last && textBefore(text, last.program[0]);
+  const later = text.slice(last?.words.at(-1)?.to ?? 0);
+  // An indented command is part of a loop, a condition or a function, and a script may also have commands that
+  // lab cannot see here, such as `$PCS`.
+  if (
+    last === undefined ||
+    prefix === undefined ||
+    /^\s|[;&|]/.test(prefix) ||
+    /^\s*(?:done|fi|\})/m.test(later)
+  ) {
+    const exit = /^exit\b.*\s*$(?![^])/m.exec(text);
+    const line = `pcs ${pcsArgumentsText}`;
+    return [exit ? insert(lineStart(text, exit.index), `${line}\n`) : linesAtEnd(text, [line])];
+  }
+  const program = text.slice(last.program[0].from, last.program.at(-1)?.to);
+  return [linesBelow(text, last.words.at(-1)?.to ?? 0, [`${prefix}${program} ${pcsArgumentsText}`])];
+}
+
+/** Sets an option of Corosync in `pcs cluster setup`; undefined if the script lacks that command. */
+export function editPcsSetup(text: string, { section, name, value }: CorosyncEdit): Splice[] | undefined {
+  const calls = callsIn(text);
+  const setup = calls.findLast((each) => startsWith(each, /^cluster setup /));
+  if (setup === undefined) return undefined;
+  const later = calls.filter((each) => section !== 'totem' && startsWith(each, /^quorum (?:update|device) /));
+  const written = [setup, ...later].flatMap(({ words }) => pairsNamed(words, name));
+  if (written.length > 0) return replaced(text, written, name, value);
+  const isOld = setup.words.some((each) => each.text === '--name');
+  // pcs decides about two_node itself.
+  if (isOld || !['totem', 'quorum'].includes(section) || name === 'two_node')
+    throw new CannotEdit(`Your 'pcs cluster setup' has no place for ${name}.`);
+  const keyword = setup.words.find((each) => each.text === section);
+  const last = keyword ?? setup.words.findLast((each) => !each.text.startsWith('--'));
+  return last && [insert(last.to, `${keyword ? '' : ` ${section}`} ${pairText(name, value)}`)];
+}

@@ -1,0 +1,115 @@
+// What the user's system must have before the patch, and the settings that give the twin the same.
+import { dirname } from 'node:path/posix';
+import type { Configuration, Resource } from '../../../lab/own-cluster/cluster.ts';
+import { hasBug, mayHaveBug, packagedBugs, type BugName } from '../../../lab/own-cluster/packaged-bugs.ts';
+import { firstLineOf } from '../../../lab/own-cluster/source.ts';
+import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
+import { portblockAgent, portblockCopyCommands } from '../../parts/pacemaker/portblock-agent.ts';
+import { correctionCommands } from '../correction-commands.ts';
+import type { Command } from './change.ts';
+import { dopdNeeds } from './dopd.ts';
+import { drbdVersionOf } from './drbd-version.ts';
+import { editsOfKind, type Edit } from './edit.ts';
+
+export function needsOf(
+  configuration: Configuration,
+  edits: readonly Edit[],
+): { needs: Command[]; set: string[] } {
+  const names = Object.keys(packagedBugs) as BugName[];
+  const patched = withEdits(configuration, edits);
+  // A bug that only the patch makes the cluster meet is corrected even if the user is unlikely to have it.
+  const installed = names.filter((name) => {
+    const bug = packagedBugs[name];
+    if (bug.placeIn(patched) === undefined || hasBug(configuration, bug) === false) return false;
+    return bug.placeIn(configuration) === undefined || mayHaveBug(configuration, bug);
+  });
+  const absent = names.filter((name) => hasBug(configuration, packagedBugs[name]) === false);
+  const corrections = names.filter((name) => installed.includes(name) || absent.includes(name));
+  const hasDopd = editsOfKind(edits, 'ha.cf', 'drbd').some(({ value }) =>
+    /dopd|drbd-peer-outdater/.test(value),
+  );
+  return {
+    needs: [
+      ...drbdNeeds(configuration, edits),
+      ...installed.map((name) => correctionOf(configuration, name)),
+      ...portblockNeeds(edits),
+      ...(hasDopd ? dopdNeeds : []),
+    ],
+    set:
+      absent.length === names.length
+        ? ['agents=corrected']
+        : ['agents=packaged', ...(corrections.length > 0 ? [`corrections=${corrections.join('+')}`] : [])],
+  };
+}
+
+/** Returns the configuration with the parameters and handlers that decide whether it meets a bug. */
+function withEdits(configuration: Configuration, edits: readonly Edit[]): Configuration {
+  const { cib, drbd } = configuration;
+  const withParams = (resource: Resource): Resource => {
+    const own = editsOfKind(edits, 'param').filter(({ id }) => id === resource.id);
+    return {
+      ...resource,
+      params: [...resource.params, ...own.map(({ name, value }) => ({ name, value, at: resource.at }))],
+    };
+  };
+  const lines = editsOfKind(edits, 'drbd').map(({ value }) => ({ text: value, at: firstLineOf() }));
+  return {
+    ...configuration,
+    cib: cib && { ...cib, resources: cib.resources.map(withParams) },
+    drbd: drbd && { ...drbd, lines: [...drbd.lines, ...lines] },
+  };
+}
+
+function correctionOf(configuration: Configuration, name: BugName): Command {
+  const bug = packagedBugs[name];
+  const { command, note } = correctionCommands[name];
+  const system = `Debian ${bug.releases.join(' and ')}`;
+  const elsewhere = hasBug(configuration, bug) === true ? '' : ' On other systems, this does no harm.';
+  return {
+    on: 'every server',
+    command: command(),
+    restarts: null,
+    why: `On ${system}, ${bug.part} ${bug.flaw}. ${bug.consequence}${elsewhere}${note === undefined ? '' : ` ${note}`}`,
+  };
+}
+
+function portblockNeeds(edits: readonly Edit[]): Command[] {
+  const added = editsOfKind(edits, 'resource').map(({ resource }) => resource);
+  const folders = new Set(added.flatMap(({ params }) => params['tickle_dir'] ?? []));
+  if (folders.size === 0) return [];
+  const copy: Command = {
+    on: 'every server',
+    command: portblockCopyCommands.join('\n'),
+    restarts: null,
+    why: `On Debian 12, portblock ${packagedBugs.portblock.flaw}, and no client can connect. The patch uses this corrected copy, which survives upgrades, so every system needs it.`,
+  };
+  return [
+    {
+      on: 'every server',
+      command: 'iptables -n -L INPUT >/dev/null',
+      restarts: null,
+      why: 'portblock needs iptables. If this fails, install it.',
+    },
+    ...(added.some(({ agent }) => agent === portblockAgent) ? [copy] : []),
+    ...[...folders].map((folder): Command => ({
+      on: 'every server',
+      command: `if mountpoint -q ${shellQuote(dirname(folder))}; then mkdir -p -m 700 ${shellQuote(folder)}; fi`,
+      restarts: null,
+      why: 'portblock lists the connections of the clients in this folder. Only the active server creates it.',
+    })),
+  ];
+}
+
+/** The versions of DRBD want the policy in different sections, and have different handlers. */
+function drbdNeeds(configuration: Configuration, edits: readonly Edit[]): Command[] {
+  const dependsOnVersion = editsOfKind(edits, 'drbd').some(({ name }) => /^fencing$|fence-peer$/.test(name));
+  if (!dependsOnVersion || drbdVersionOf(configuration) !== undefined) return [];
+  return [
+    {
+      on: 'every server',
+      command: "grep '^version: 8' /proc/drbd",
+      restarts: null,
+      why: 'Your files do not show the version of DRBD, and the patch is for 8.4. If this prints nothing, add a copy of /proc/drbd to your files as proc/drbd, and tune again.',
+    },
+  ];
+}
