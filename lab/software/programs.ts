@@ -1,10 +1,12 @@
 import { corosyncWording } from './corosync/log.ts';
 import { drbdWording } from './drbd/log.ts';
+import { reactorWording } from './drbd-reactor/log.ts';
 import { heartbeatWording } from './heartbeat/log.ts';
 import { keepalivedWording } from './keepalived/log.ts';
 import { linuxWording } from './linux/log.ts';
 import { nfsWording } from './nfs/log.ts';
 import { pacemakerWording } from './pacemaker/log.ts';
+import { sbdWording } from './sbd/log.ts';
 import type { LogLine } from './syslog.ts';
 import type { Wording } from './wording.ts';
 
@@ -12,9 +14,11 @@ import type { Wording } from './wording.ts';
 export const wordings: readonly Wording[] = [
   pacemakerWording,
   corosyncWording,
+  sbdWording,
   heartbeatWording,
   keepalivedWording,
   drbdWording,
+  reactorWording,
   nfsWording,
   linuxWording,
 ];

@@ -6,9 +6,10 @@ import type { LogLabel } from '../results/events/event-labels.ts';
 export interface Wording {
   /**
    * Patterns for notable lines. The key of the first match is stored in the event's `shows` field, and the
-   * named groups become fields too. Reports can also quote lines that match none of these patterns.
+   * named groups become fields too. A list has the wordings of several releases. Reports can also quote lines
+   * that match none of these patterns.
    */
-  labels?: Partial<Record<LogLabel, RegExp>>;
+  labels?: Partial<Record<LogLabel, RegExp | RegExp[]>>;
   /** The subjects by which a rule or a story may select the lines that it quotes. */
   topics?: Record<string, RegExp>;
   /** Matches the lines of a cluster manager itself, as opposed to those of its agents. */

@@ -3,6 +3,7 @@ import { withDetails } from '../../software/event-details.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { historyOf, type StateChange } from '../../results/state/history.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { withoutUndatedFailures, withTimeLimits } from '../../software/pacemaker/failures.ts';
 import { withMachineNames } from '../../software/pacemaker/log.ts';
 
 /** The facts of a run that an explanation may use. */
@@ -39,9 +40,11 @@ function buildRun(record: RunRecord, foreign: readonly string[]): Run {
   const isOwn = ({ subject = '' }: TimelineEvent): boolean => !foreign.includes(subject);
   // This version of lab may know more log lines than the one that recorded the run.
   const lines = [...record.events, ...(record.logs ?? [])]
-    .filter(isOwn)
+    .filter((event) => isOwn(event) && event.shows !== 'unrelated')
     .map((event) => (event.kind === 'log' && event.shows === undefined ? withDetails(event) : event));
-  const events = withMachineNames(lines).sort((a, b) => a.atMs - b.atMs);
+  const events = withTimeLimits(withoutUndatedFailures(withMachineNames(lines))).sort(
+    (a, b) => a.atMs - b.atMs,
+  );
   const history = historyOf({ events: record.events.filter(isOwn) });
   return { settings, twin, clients, cluster, inspections, measurement, events, history };
 }

@@ -24,6 +24,7 @@ export type EventKind =
   // a server of a real cluster, as lab's connection shows it
   | 'contact-lost' // the event has the time of its last answer; it may be down, or only cut off from lab
   | 'contact-regained'
+  | 'monitor-broken' // one of lab's monitors cannot run; `subject` is what it should show
   | 'server-rebooted' // the event has the time of the boot
   // faults
   | 'fault-delayed' // lab waited for a random time before the first fault
@@ -97,6 +98,8 @@ export type EventKind =
   | 'replication-connected'
   | 'replication-lost'
   | 'replication-silent' // the peer did not answer DRBD's ping in time
+  | 'replica-quorum-lost' // DRBD 9 has a quorum of its own for each resource
+  | 'replica-quorum-acquired'
   | 'resync-started'
   | 'resync-finished'
   | 'verify-finished'

@@ -4,6 +4,7 @@ export type LogLabel =
   | 'monitor-failed'
   | 'monitor-result'
   | 'probe-failed'
+  | 'operation-timed-out'
   | 'barred'
   | 'fatal-failure'
   | 'decided'
@@ -14,12 +15,15 @@ export type LogLabel =
   | 'no-dc-found'
   | 'failure-expired'
   | 'to-be-fenced'
+  | 'fence-requested'
   | 'fence-delayed'
+  | 'watchdog-awaited'
   | 'fence-refused'
   | 'fencing-given-up'
   | 'heard-of-own-fencing'
   // Corosync
   | 'waits-for-all'
+  | 'not-scheduled'
   // heartbeat
   | 'script-failed'
   | 'script-succeeded'
@@ -28,6 +32,9 @@ export type LogLabel =
   | 'check-failed'
   | 'fault-state'
   | 'startup-delayed'
+  | 'master-silent'
+  | 'master-resigned'
+  | 'master-to-be'
   // several cluster managers
   | 'manager-begun'
   | 'message-rejected'
@@ -42,11 +49,20 @@ export type LogLabel =
   | 'handler-ended'
   | 'constraint-placed'
   | 'constraint-removed'
+  | 'writes-suspended'
+  // drbd-reactor
+  | 'may-promote'
+  | 'services-starting'
+  | 'services-stopping'
   // file systems
   | 'fs-stopped'
   | 'fs-errors';
 
-/** The values of `shows` for events that `lab` itself creates. Only older records have `only-slow`. */
-type OwnLabel = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow' | 'as-found';
+/**
+ * The values of `shows` that `lab` itself sets. Only older records have `only-slow`. A line is `unrelated` if
+ * it is about another service, or repeats a failure from before the run.
+ */
+type OwnLabel =
+  'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow' | 'as-found' | 'unrelated';
 /** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
 export type EventLabel = LogLabel | OwnLabel;

@@ -83,9 +83,10 @@ function kindOf(object: string, fields: ReadonlyMap<string, string>): EventKind 
 export const drbdWording = {
   labels: {
     'promotion-refused':
-      /State change failed: (?:Need access to UpToDate data|Refusing to be Primary|Multiple primaries)/,
+      /Auto-promote failed: |State change failed: (?:Need access to UpToDate data|Refusing to be Primary|Multiple primaries|No quorum)/,
     'fence-handler-broken': /fence-peer helper broken/,
-    'request-timed-out': /Remote failed to finish a request|sock_sendmsg time expired, ko = [01]$/,
+    'request-timed-out':
+      /Remote failed to (?:finish a request|answer a P_BARRIER)|(?:sock_sendmsg|sending) time expired, ko = [01]$/,
     'split-brain-solved': /Split-Brain detected, \d primaries, automatically solved\. Sync from peer/,
     'split-brain': /Split-Brain detected but unresolved/,
     // This line is part of the kernel's stack trace of a blocked thread.
@@ -94,12 +95,14 @@ export const drbdWording = {
     'handler-ended': /helper command: \S+ (?<resource>\S+) \S+ exit code/,
     'constraint-placed': /placed constraint 'drbd-fence/,
     'constraint-removed': /Removed constraint 'drbd-fence/,
+    'writes-suspended': /^drbd (?<resource>[^\s:/]+).* susp-io\( no -> (?<value>\S+?) ?\)/,
   },
   topics: { 'drbd-fencing': /drbd|fence/i, 'incompatible-peer': /incompatible/ },
+  trouble: [/susp-io\( no -> /],
   noise: [
     /is not a TTY|loop_device_mapping|: DRBD_CONF=/,
     /Called drbdadm|Exit code \d+$|Command (?:output|stderr): *$|helper command: /,
-    /^(?:block )?drbd\S*(?: \S+){0,2}: (?:\w+\( |sock_|short read|meta connection|error receiving)/,
+    /^(?:block )?drbd\S*(?: \S+){0,3}: (?!.*susp-io\( no -> )(?:\w+\( |sock_|short read|meta connection|error receiving)/,
   ],
   firstStart: /wfc-timeout/,
 } satisfies Wording;
@@ -111,9 +114,50 @@ export const volumeIn = ({ text }: Pick<LogLine, 'text'>): string | undefined =>
 /** Returns a kernel message of DRBD without the device with which it begins. */
 export const withoutDevice = (text: string): string => text.replace(/^(?:block )?drbd[^:]*: /, '');
 
-/** Maps the kernel's messages about DRBD 8.4 to events. */
+/**
+ * Maps the kernel's messages about DRBD 8.4 and 9 to events. DRBD 9 adds the name of the peer to the resource
+ * or device with which they begin. The connections of DRBD 8.4 are known from `drbdsetup events2`.
+ */
 export const drbdKernelMeanings: Meanings = [
-  { pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+): Resync done\b/, kind: 'resync-finished' },
-  { pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+): Online verify +done\b/, kind: 'verify-finished' },
-  { pattern: /^drbd (?<subject>[^\s:]+): PingAck did not arrive in time/, kind: 'replication-silent' },
+  { pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+)(?: \S+)?: Resync done\b/, kind: 'resync-finished' },
+  {
+    pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+)(?: \S+)?: Online verify +done\b/,
+    kind: 'verify-finished',
+  },
+  {
+    pattern: /^drbd (?<subject>[^\s:]+)(?: \S+)?: PingAck did not arrive in time/,
+    kind: 'replication-silent',
+  },
+  { pattern: /^drbd (?<subject>[^\s:/]+) [^\s:]+:.* conn\( Connected -> /, kind: 'replication-lost' },
+  {
+    pattern: /^drbd (?<subject>[^\s:/]+) [^\s:]+:.* conn\( \w+ -> Connected /,
+    kind: 'replication-connected',
+  },
+  { pattern: /^drbd (?<subject>[^\s:/]+).* quorum\( yes -> no /, kind: 'replica-quorum-lost' },
+  { pattern: /^drbd (?<subject>[^\s:/]+).* quorum\( no -> yes /, kind: 'replica-quorum-acquired' },
 ];
+
+/** Returns the peer that DRBD 9 has lost or found, unless one of the two has disconnected on purpose. */
+export function peerChangeIn(text: string): { kind: EventKind; subject: string } | undefined {
+  const [, subject, state] =
+    /^drbd [^\s:/]+ ([^\s:]+):.* conn\( (?:Connected -> (?:NetworkFailure|Timeout|BrokenPipe)|\w+ -> (Connected)) /.exec(
+      text,
+    ) ?? [];
+  if (subject === undefined) return undefined;
+  return { kind: state === undefined ? 'peer-dead' : 'peer-active', subject };
+}
+
+/**
+ * Parses a line of `drbdsetup events2` of DRBD 9. lab's picture of a replica has a single peer, so only what
+ * concerns the server itself is kept: its role, suspended writes, and its quorum.
+ */
+export function parseDrbd9Event(line: string): MonitorEvent<EventKind> | undefined {
+  const event = parseDrbdEvent(line);
+  if (event === undefined) return undefined;
+  const { change, object, fields } = partsOf(event.text);
+  if (object === 'resource') return fields.has('role') || fields.has('suspended') ? event : undefined;
+  const quorum = object === 'device' ? fields.get('quorum') : undefined;
+  if (quorum === 'no') return { ...event, source: 'kernel', kind: 'replica-quorum-lost' };
+  if (quorum === undefined || change === 'exists') return undefined;
+  return { ...event, source: 'kernel', kind: 'replica-quorum-acquired' };
+}

@@ -11,15 +11,24 @@ export const keepalivedPrograms = /^Keepalived/;
 export function parseKeepalivedLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed === undefined || !keepalivedPrograms.test(parsed.tag)) return undefined;
-  const state = /\bEntering (MASTER|BACKUP|FAULT) STATE/.exec(parsed.text)?.[1];
+  const state = /\b(?:Entering|Now in) (MASTER|BACKUP|FAULT) (?:STATE|(?<=Now in FAULT )state)/.exec(
+    parsed.text,
+  )?.[1];
   const kind = state === undefined ? 'log' : state === 'MASTER' ? 'became-master' : 'became-backup';
   return { source: 'cluster', kind, text: parsed.text.trim(), guestMs: parsed.guestMs };
 }
 
+/** Returns the VRRP instance that a line is about. */
+export const instanceIn = (text: string): string | undefined =>
+  /^(?:VRRP_Instance)?\(([^)]+)\)/.exec(text)?.[1];
+
 export const keepalivedWording = {
   labels: {
-    'check-failed': /VRRP_Script\((?<resource>[^)]+)\) (?:failed|timed_out)/,
-    'fault-state': /Entering FAULT STATE/,
+    'check-failed': /VRRP_Script\((?<resource>[^)]+)\) (?:failed|timed[_ ]out)/,
+    'fault-state': /Entering FAULT STATE|Now in FAULT state/,
+    'master-to-be': /Transition to MASTER STATE/,
+    'master-silent': /\) Receive advertisement timeout/,
+    'master-resigned': /\) (?:(?:sent|sending) 0 priority|Backup received priority 0)/,
     'startup-delayed': /Delaying startup for (?<value>[\d.]+) seconds/,
     'message-rejected': /advertisement interval mismatch|\) wrong version|invalid passwd|Invalid auth type/,
   },

@@ -6,17 +6,19 @@ import { drbdKernelMeanings } from '../drbd/log.ts';
 import { nfsKernelMeanings } from '../nfs/log.ts';
 import { iscsiKernelMeanings } from '../iscsi/log.ts';
 
-/** Maps kernel messages to events. The patterns match Linux 6.1 and 6.12. */
+/** Maps kernel messages to events. A volume of LVM or multipath has a name such as dm-3. */
 const meanings: Meanings = [
-  { pattern: /^EXT4-fs \((?<subject>\w+)\): mounted filesystem\b/, kind: 'mounted' },
-  { pattern: /^EXT4-fs \((?<subject>\w+)\): unmounting filesystem\b/, kind: 'unmounted' },
-  { pattern: /^XFS \((?<subject>\w+)\): Ending (?:clean mount|recovery)\b/, kind: 'mounted' },
-  { pattern: /^XFS \((?<subject>\w+)\): Unmounting Filesystem\b/, kind: 'unmounted' },
+  { pattern: /^EXT4-fs \((?<subject>[^)]+)\): mounted filesystem\b/, kind: 'mounted' },
+  { pattern: /^EXT4-fs \((?<subject>[^)]+)\): unmounting filesystem\b/, kind: 'unmounted' },
+  { pattern: /^XFS \((?<subject>[^)]+)\): Ending (?:clean mount|recovery)\b/, kind: 'mounted' },
+  { pattern: /^XFS \((?<subject>[^)]+)\): Unmounting Filesystem\b/, kind: 'unmounted' },
   ...drbdKernelMeanings,
   ...nfsKernelMeanings,
   ...iscsiKernelMeanings,
-  { pattern: /^\w+: \(slave (?<subject>\w+)\): link status definitely down/, kind: 'slave-down' },
-  { pattern: /^\w+: \(slave (?<subject>\w+)\): link status definitely up/, kind: 'slave-up' },
+  { pattern: /^\S+: \(slave (?<subject>\S+)\): link status definitely down/, kind: 'slave-down' },
+  { pattern: /^\S+: \(slave (?<subject>\S+)\): link status definitely up/, kind: 'slave-up' },
+  { pattern: /: link status definitely down for interface (?<subject>[^\s,]+)/, kind: 'slave-down' },
+  { pattern: /: link status definitely up for interface (?<subject>[^\s,]+)/, kind: 'slave-up' },
   {
     pattern: /\b(?:error|BUG|Oops|panic|blocked for more than|^drbd_khelper|I\/O error|split-brain)\b/i,
     kind: 'log',
@@ -45,14 +47,22 @@ export function isKernelCrash(line: string): boolean {
 /** The kernel, systemd, and the programs that every server runs. */
 export const linuxWording = {
   labels: {
-    'manager-begun': /^systemd: Started (?<resource>heartbeat|keepalived|pacemaker)\.service/,
+    'manager-begun': [
+      /^systemd: Started (?<resource>heartbeat|keepalived|pacemaker)\.service/,
+      // Some distributions log only the description of a unit.
+      /^systemd: Started (?:Pacemaker High Availability|Keepalive Daemon|LVS and VRRP High Availability)/,
+    ],
     'fs-stopped':
-      /^(?:EXT4-fs|XFS) \((?<resource>[\w-]+)\): .*(?:Remounting filesystem read-only|Shutting down filesystem)/,
+      /^(?:EXT4-fs|XFS) \((?<resource>[\w-]+)\): .*(?:Remounting filesystem read-only|Shutting down filesystem|Filesystem has been shut down)/,
     'fs-errors':
       /^(?:EXT4-fs|XFS) (?:error )?\((?:device )?(?<resource>[\w-]+)\)(?:(?<=error \(.*)|.*(?:with errors|[Cc]orrupt))/,
   },
   topics: { 'file-systems': /^(?:EXT4|XFS)/ },
-  trouble: [/Scheduled restart|unmet condition|ordering cycle|repeated too quickly/],
+  trouble: [
+    /Scheduled restart|unmet condition|ordering cycle|repeated too quickly/,
+    // Shared disks: SCSI reservations, multipath, and ext4's protection against a second mount.
+    /reservation conflict|remaining active paths: 0|already active on another node|MMP interval .* please wait/,
+  ],
   noise: [
     // Programs that have nothing to do with the cluster, and what every boot logs.
     /^(?:chronyd|rsyslogd|sshd|cron|dbus-daemon|systemd-\w+|\(udev-worker\)|lab-\w+)\b|systemd-ssh-generator|pam_unix/,

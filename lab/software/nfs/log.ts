@@ -4,7 +4,8 @@ import type { EventKind } from '../../results/events/event-kinds.ts';
 import { stampOf } from '../syslog.ts';
 import type { Meanings, Wording } from '../wording.ts';
 
-const everySeconds = 0.1;
+/** How often the state of the grace period is read. */
+export const everySeconds = 0.1;
 
 /**
  * Watches the grace period of NFSv4 on a server. The kernel logs its start, but logs its end only if the

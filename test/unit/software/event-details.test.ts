@@ -17,6 +17,32 @@ const lines: Record<LogLabel, [text: string, fields?: Details]> = {
     'pacemaker-controld: notice: Result of probe operation for orders on ash2: not configured (/srv/app/spool is not a directory)',
     { resource: 'orders' },
   ],
+  'operation-timed-out': [
+    'pacemaker-execd: warning: web_start_0[812] timed out after 20000ms',
+    { resource: 'web', timedOut: true, ms: 20_000 },
+  ],
+  'fence-requested': [
+    'pacemaker-controld: notice: Requesting fencing (reboot) of node ash',
+    { server: 'ash' },
+  ],
+  'watchdog-awaited': [
+    'pacemaker-fenced: notice: Waiting 10s for ash to self-fence (reboot) for client pacemaker-controld.9',
+    { server: 'ash', value: '10s' },
+  ],
+  'not-scheduled': [
+    'corosync: [MAIN  ] Corosync main process was not scheduled for 2100.5 ms (threshold is 800.0000 ms).',
+    { value: '2100.5' },
+  ],
+  'master-to-be': ['VRRP_Instance(web) Transition to MASTER STATE'],
+  'master-silent': ['(web) Receive advertisement timeout'],
+  'master-resigned': ['(web) sent 0 priority'],
+  'writes-suspended': ['drbd r0: susp-io( no -> fencing )', { resource: 'r0', value: 'fencing' }],
+  'may-promote': ["drbd-reactor: run: resource 'r0' may promote after 0ms", { resource: 'r0', ms: 0 }],
+  'services-starting': [
+    'drbd-reactor: systemd_start: systemctl start web.target',
+    { resource: 'web.target' },
+  ],
+  'services-stopping': ["drbd-reactor: stop_actions: stopping 'web.target'", { resource: 'web.target' }],
   barred: [
     'pacemaker-schedulerd: warning: ex cannot run on ash due to reaching migration threshold (clean up resource to allow again)',
     { resource: 'ex', server: 'ash' },
