@@ -16,6 +16,7 @@ import {
   suspendedWrites,
   waitsForReplica,
 } from './rules/drbd.ts';
+import { noReplicaQuorum } from './rules/drbd-quorum.ts';
 import { failedFencing, mutualFencing, slowFencing } from './rules/fencing.ts';
 import { lastingFault, slowDisk } from './rules/injected-faults.ts';
 import {
@@ -80,7 +81,7 @@ export const rules = {
   // servers and their membership
   'server-stops': serverStops,
   'no-server': noServer,
-  'no-quorum': noQuorum,
+  'no-quorum': (stall) => [...noQuorum(stall), ...noReplicaQuorum(stall)],
   'waits-for-all': waitsForAll,
   'start-after-boot': startAfterBoot,
   'startup-delay': startupDelay,

@@ -73,6 +73,9 @@ export const managerActivity: Pattern = ({ source, kind }) =>
 export const promotion: Pattern = ({ kind, drbd, shows }) =>
   kind === 'promoted' && drbd?.['change'] !== 'exists' && shows !== 'as-found';
 
+/** Without DRBD, the mount of a shared disk, or else the service address, stands in for a promotion. */
+export const hasDrbd = ({ events }: WithEvents): boolean => events.some(({ source }) => source === 'drbd');
+
 /**
  * Returns when an action of the scenario began. An `order` marks the end of a command, and a `step` with the
  * same text its start.

@@ -25,12 +25,17 @@ const noSamples: Samples = { intervalMs: 0, dueMs: [], startMs: [], endMs: [], e
 /** The clocks of a server and a client may differ by this much. */
 export const clockErrorMs = 100;
 
+/** A real server may have gone on serving for this long after its last answer to lab. */
+const lastAnswerMs = 2000;
+
 export function stallOf(record: RunRecord, { client, startMs, endMs, open }: ClientStall): Stall {
   const service = record.cluster.services.find(({ clients }) => clients.includes(client));
   const run = runOf(record, service);
   const samples = record.clients.find(({ name }) => name === client)?.samples ?? noSamples;
   const lastWriteMs = startMs - samples.intervalMs - clockErrorMs;
-  const candidates = servingAt(run, lastWriteMs);
+  const serving = servingAt(run, lastWriteMs);
+  const [silence] = between(run, lastWriteMs - lastAnswerMs, lastWriteMs, { kind: 'contact-lost' });
+  const candidates = serving.length === 0 && silence !== undefined ? servingAt(run, silence.atMs) : serving;
   const lastSender = before(run, startMs, { kind: 'service-holder' })?.node;
   const holder = candidates.length === 1 ? candidates[0] : lastSender;
   return { ...run, client, startMs, endMs, open, service, samples, holder };

@@ -1,7 +1,7 @@
 import type { ClusterFacts, Step, StepEnd, TakeoverSteps } from '../../results/cluster/cluster-facts.ts';
 import { isPrimary } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
-import { before, between, longWaitMs, matches, nextMs, promotion, type Pattern } from './events.ts';
+import { before, between, hasDrbd, longWaitMs, matches, nextMs, promotion, type Pattern } from './events.ts';
 import { clockErrorMs, during, type Stall } from './stall.ts';
 import { nextDownMs, serverAt, stateAt, type Span } from './states.ts';
 
@@ -97,6 +97,8 @@ function unansweredDeath(stall: Stall, [first]: readonly TimelineEvent[]): Timel
 }
 
 function isRolledBack(stall: Stall, { to, last }: Attempt, next: TimelineEvent): boolean {
+  // Without DRBD, one line is both the address and its stand-in for a promotion.
+  if (next.atMs === last.atMs) return false;
   const was = serverAt(stall, to, last.atMs + 0.001);
   const is = serverAt(stall, to, next.atMs);
   const isDemoted = was !== undefined && is !== undefined && isPrimary(was) && !isPrimary(is);
@@ -121,7 +123,9 @@ function causeOf(stall: Stall, to: string, lead: Span): TakeoverSteps['cause'] {
   // detection time.
   const handoverMs =
     stall.cluster.manager === 'keepalived' ? (stall.cluster.detectionMs ?? Infinity) / 4 : Infinity;
-  if (release !== undefined && lead.toMs - release.atMs <= handoverMs) return 'planned';
+  // keepalived 1 then waits for one more advertisement before it enters the state of master.
+  const decidedMs = happened({ shows: 'master-to-be', node: to }).at(-1)?.atMs ?? lead.toMs;
+  if (release !== undefined && decidedMs - release.atMs <= handoverMs) return 'planned';
   const isDeclaredDead =
     before(stall, lead.toMs + clockErrorMs, { kind: ['peer-dead', 'peer-active'], node: to })?.kind ===
     'peer-dead';
@@ -145,7 +149,18 @@ export function describedTakeovers({ cluster, service }: Stall): TakeoverSteps[]
 
 function usualSteps(stall: Stall, cause: TakeoverSteps['cause'], node: string): Step[] {
   const first = cause === 'node-lost' ? stepsAfterLoss(stall, node) : [releaseStep(stall, node)];
-  return [...first, { name: 'promote', ends: [{ kind: 'promoted', node }] }, serveStep(stall, node)];
+  return [
+    ...first,
+    { name: promotionPhaseOf(stall), ends: [{ kind: 'promoted', node }] },
+    serveStep(stall, node),
+  ];
+}
+
+/** A shared disk is mounted instead of promoted, and a service without a disk only gets its address. */
+function promotionPhaseOf(stall: Stall): string {
+  const standIn = before(stall, Infinity, { kind: 'promoted', source: 'kernel' });
+  if (standIn === undefined || hasDrbd(stall)) return 'promote';
+  return standIn.subject?.startsWith('/') === true ? 'mount' : 'address';
 }
 
 function stepsAfterLoss(stall: Stall, node: string): Step[] {

@@ -88,7 +88,8 @@ export function suspendedWrites(stall: Stall): Claim[] {
   const isSuspension = ({ drbd }: TimelineEvent): boolean => (drbd?.['suspended'] ?? 'no') !== 'no';
   return between(stall, stall.startMs - 1000, stall.endMs, isSuspension).flatMap((event) => {
     const { node: server = '', subject, atMs: fromMs, drbd = {} } = event;
-    if (server !== stall.holder) return [];
+    // Another server may take over from one that has no quorum.
+    if (server !== stall.holder || drbd['suspended'] === 'quorum') return [];
     const resumes = (each: TimelineEvent): boolean =>
       matches(each, { node: server, subject }) && each.drbd?.['suspended'] === 'no';
     const toMs = Math.min(nextMs(stall, fromMs, resumes), nextDownMs(stall, server, fromMs));

@@ -5,9 +5,9 @@ import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
 import { after, before, between, lastMs, longWaitMs, nextMs, promotion } from '../evidence/events.ts';
 import { quotesOf } from '../evidence/quotes.ts';
-import { joinNotes, settingNames, settingOf, settingsOf } from '../evidence/settings.ts';
+import { joinNotes, msOf, settingNames, settingOf, settingsOf } from '../evidence/settings.ts';
 import { during, type Stall } from '../evidence/stall.ts';
-import { servingAt } from '../evidence/states.ts';
+import { lengthOf, servingAt, type Span } from '../evidence/states.ts';
 import { fenceTimeoutSeconds } from '../../software/pacemaker/timers.ts';
 import { namesFenceDevice } from '../../software/pacemaker/log.ts';
 import type { Advice } from '../../results/advice.ts';
@@ -74,7 +74,7 @@ function timeLimitsOf(server: string, atMs: number, stall: Stall): string | unde
 }
 
 function delaysOf(server: string, atMs: number, stall: Stall): string | undefined {
-  const device = before(stall, atMs, { shows: 'fence-delayed', server })?.resource;
+  const device = before(stall, atMs, { shows: 'fence-delayed', server: [server, undefined] })?.resource;
   const delays = [`${device}.pcmk_delay_base`, `${device}.pcmk_delay_max`, 'property.priority-fencing-delay'];
   const isSlow = Number(stall.settings['fence.actSeconds']) > 0;
   return settingsOf(stall, [
@@ -122,12 +122,14 @@ export function slowFencing(stall: Stall): Claim[] {
       (after(stall, toMs, promotion, { kind: 'resource-starting' })?.atMs ?? Infinity) <
       toMs + 2 * longWaitMs;
     if (toMs - fromMs < longWaitMs || !isAwaited) return [];
-    const sbd = settingOf(stall, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
+    const sbd = sbdTimerOf(server, { fromMs, toMs }, stall);
     const fenced = between(stall, fromMs, toMs, { kind: 'fenced', subject: server }).at(-1);
     return {
       fromMs,
       toMs,
       strength: 'seen',
+      // The steps of a real cluster do not name the timer of SBD.
+      phase: stall.measurement !== undefined && sbd !== undefined ? 'fence' : undefined,
       because: `fencing of ${server} takes ${inSeconds(toMs - fromMs)}`,
       server,
       event: fenced ?? confirmed,
@@ -136,4 +138,15 @@ export function slowFencing(stall: Stall): Claim[] {
       isRoutine: toMs - fromMs < usualFencingMs,
     };
   });
+}
+
+/** A real cluster may have another fence device besides SBD, so `msgwait` only counts if the wait fits it. */
+function sbdTimerOf(server: string, span: Span, stall: Stall): string | undefined {
+  if (stall.measurement === undefined)
+    return settingOf(stall, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
+  const [watchdog] = between(stall, span.fromMs, span.toMs, { shows: 'watchdog-awaited', server });
+  if (watchdog !== undefined) return `stonith-watchdog-timeout=${watchdog.value}`;
+  return lengthOf(span) >= msOf(stall.settings['sbd.msgwait'])
+    ? settingOf(stall, ['sbd.msgwait'])
+    : undefined;
 }

@@ -2,7 +2,7 @@ import { inSeconds } from '../../results/figures.ts';
 import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { stoppedBy, type Claim } from '../claim.ts';
-import { before, between, longWaitMs, nextMs } from '../evidence/events.ts';
+import { before, between, hasDrbd, longWaitMs, nextMs } from '../evidence/events.ts';
 import { around, quotesOf } from '../evidence/quotes.ts';
 import { citeLines, settingsOf } from '../evidence/settings.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
@@ -80,7 +80,7 @@ export function masterDoesNotServe(stall: Stall): Claim[] {
     // If the disk is mounted and nothing is refused, the network may be at fault instead.
     const isUnready =
       nextMs(stall, fromMs, { kind: 'connection-refused', node: server }) < toMs ||
-      (stall.twin?.noDisk !== true && serverAt(stall, server, fromMs + longWaitMs)?.mounted === false);
+      lacksMount(server, fromMs, stall);
     if (lengthOf(span) < longWaitMs || !isUnready) return [];
     const length = toMs > stall.endMs ? '' : ` for ${inSeconds(lengthOf(span))}`;
     const quotes = quotesOf(stall, { fromMs, toMs: span.toMs - 100 }, { server, resource: 'any' });
@@ -94,4 +94,12 @@ export function masterDoesNotServe(stall: Stall): Claim[] {
       setting,
     };
   });
+}
+
+/** A real service is only known to need a disk if it has DRBD. Its file system may be on LVM. */
+function lacksMount(node: string, masterMs: number, stall: Stall): boolean {
+  const dueMs = masterMs + longWaitMs;
+  if (stall.measurement === undefined)
+    return stall.twin?.noDisk !== true && serverAt(stall, node, dueMs)?.mounted === false;
+  return hasDrbd(stall) && nextMs(stall, masterMs, { kind: 'mounted', node }) > dueMs;
 }

@@ -100,16 +100,19 @@ export function failedMonitor(stall: Stall): Claim[] {
   ];
 }
 
+/** Stands for a limit that was not logged. */
+const unknownTimeoutMs = 1;
+
 /** Returns how long the monitor ran before it timed out; 0 if it ended with a result. */
 function timeoutMsOf({ resource, server, atMs }: TimelineEvent, stall: Stall): number {
   const reports = between(stall, atMs, atMs + longWaitMs, { resource, server, timedOut: true });
-  return reports.length === 0 ? 0 : Math.max(1, ...reports.map(({ ms = 0 }) => ms));
+  return reports.length === 0 ? 0 : Math.max(unknownTimeoutMs, ...reports.map(({ ms = 0 }) => ms));
 }
 
-function timeoutOf(resource: string, loggedMs: number, stall: Stall): string {
+function timeoutOf(resource: string, loggedMs: number, stall: Stall): string | undefined {
   const own = settingNames(stall, `${resource}.monitor*.timeout`);
   const cited = own.length > 1 ? undefined : settingOf(stall, [...own, 'op_defaults.timeout']);
-  return cited ?? `timeout=${loggedMs / 1000}s of the operation`;
+  return cited ?? (loggedMs > unknownTimeoutMs ? `timeout=${loggedMs / 1000}s of the operation` : undefined);
 }
 
 /**

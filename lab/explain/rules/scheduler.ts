@@ -1,4 +1,5 @@
 import type { OutageInspection, Proof, Suspect } from '../../results/cluster/inspection.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { reasonOf } from '../../software/log-lines.ts';
 import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
 import { listed } from '../../util/text/counted.ts';
@@ -140,6 +141,8 @@ export function banAfterFailure(stall: Stall): Claim[] {
       { shows: 'monitor-result', resource },
       { kind: 'resource-failed', subject: resource },
     );
+    const isNew = before(stall, atMs + decisionMs, { shows: 'monitor-failed', resource }) !== undefined;
+    if (failure === undefined && !isNew && !leavesNoServer(ban, bans, stall)) return [];
     const quotes = quotesOf(stall, around(failure?.atMs ?? atMs, 1000, decisionMs), { server, resource });
     const reason =
       exitReasonOf(ban) ??
@@ -164,6 +167,23 @@ export function banAfterFailure(stall: Stall): Claim[] {
       remedy: cleanupAfterFailure(resource),
     };
   });
+}
+
+/**
+ * Pacemaker repeats a ban from the past in each decision. It only matters if no server is left for the
+ * resource.
+ */
+function leavesNoServer(
+  { resource, atMs }: TimelineEvent,
+  bans: readonly TimelineEvent[],
+  stall: Stall,
+): boolean {
+  const decision = bans.filter(
+    (each) => each.resource === resource && Math.abs(each.atMs - atMs) < decisionMs,
+  );
+  return runningServers(stateAt(stall, atMs), ({ declaredDead }) => !declaredDead).every((name) =>
+    decision.some(({ server = name }) => server === name),
+  );
 }
 
 /** Every remaining action of a transition waits for another one, so Pacemaker gives the transition up. */

@@ -140,7 +140,7 @@ const timerToleranceMs = 3000;
 export function startupDelay(stall: Stall): Claim[] {
   return between(stall, stall.startMs - longWaitMs, stall.endMs, { shows: 'manager-begun' }).flatMap(
     (begun) => {
-      const { node: server = '', resource: program = '', atMs: fromMs } = begun;
+      const { node: server = '', resource: program = stall.cluster.manager, atMs: fromMs } = begun;
       const acts = {
         node: server,
         kind: ['peer-dead', 'takeover-begun', 'became-master', 'resource-starting'],

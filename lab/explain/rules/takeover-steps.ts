@@ -14,6 +14,7 @@ import {
   nextMs,
   promotion,
   repairOrCommand,
+  type Pattern,
 } from '../evidence/events.ts';
 import { inFilesOf, joinNotes, settingOf, settingsOf } from '../evidence/settings.ts';
 import { clockErrorMs, type Stall } from '../evidence/stall.ts';
@@ -127,7 +128,7 @@ function serverStepsOf({ steps, fromMs, toMs, to }: Takeover, stall: Stall): Ste
   // An older record lacks the promotion if its scenario expected the data to stay where it was.
   const lacksPromotion =
     own.every(({ name }) => name !== 'promote') &&
-    between(stall, fromMs, toMs, promotion).some(({ node }) => node === to);
+    between(stall, fromMs, toMs, promotion).some(({ node, source }) => node === to && source === 'drbd');
   const promote = { name: 'promote', ends: [{ kind: 'promoted', node: to }] };
   return own.flatMap((step) => (lacksPromotion && step.name === 'mount' ? [promote, step] : [step]));
 }
@@ -159,15 +160,40 @@ function earliestStartMs(name: string, span: Span, stall: Stall): number {
     // A manager that has just started waits for other timers.
     const hasRestarted =
       nextMs(stall, fromMs, { kind: 'manager-started' }, { shows: 'manager-begun' }) < toMs - longWaitMs;
-    return hasRestarted ? toMs : toMs - (detectionMs ?? Infinity);
+    if (hasRestarted) return toMs;
+    return detectionMs === null ? silentSinceMs(span, stall) : toMs - detectionMs;
   }
   if (name === 'held-up') return lengthOf(span) > longestHoldUpMs || fromMs > stall.startMs ? toMs : fromMs;
   if (name === 'fence') return Math.max(fencingBeganMs(span, stall), repairMs(span, stall));
   if (isKeepalived) return lengthOf(span) > longestScriptMs ? toMs : repairMs(span, stall);
+  if (manager === 'other' && stall.measurement !== undefined && !isSeenToBegin(name, span, stall))
+    return toMs;
   const runsOnItsOwn =
     ['manager-restart', 'form'].includes(name) || lastMs(stall, toMs, { kind: 'vm-started' }) > 0;
   if (manager === 'other' || runsOnItsOwn) return repairMs(span, stall);
   return idleSpans(stall, span).findLast((idle) => lengthOf(idle) > longestPauseMs)?.toMs ?? fromMs;
+}
+
+/**
+ * If the timers of a real cluster are not known, only a server that has stopped answering lab shows when its
+ * detection began.
+ */
+function silentSinceMs({ toMs }: Span, stall: Stall): number {
+  if (stall.measurement === undefined) return -Infinity;
+  const contact = before(stall, toMs, { kind: ['contact-lost', 'contact-regained'], node: stall.holder });
+  return contact?.kind === 'contact-lost' ? contact.atMs : toMs;
+}
+
+/** If lab does not know the cluster manager, it sees only the end of the other steps. */
+const beginnings: Partial<Record<string, Pattern>> = {
+  decide: { shows: 'may-promote' },
+  promote: { shows: 'services-starting' },
+  mount: promotion,
+};
+
+function isSeenToBegin(name: string, { fromMs }: Span, stall: Stall): boolean {
+  const beginning = beginnings[name];
+  return beginning !== undefined && between(stall, fromMs - 1000, fromMs + 1000, beginning).length > 0;
 }
 
 function fencingBeganMs({ fromMs, toMs }: Span, stall: Stall): number {

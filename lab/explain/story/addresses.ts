@@ -1,12 +1,13 @@
 import { runningServers } from '../../results/state/cluster-state.ts';
 import { around, quotesOf } from '../evidence/quotes.ts';
-import { longWaitMs } from '../evidence/events.ts';
+import { instanceIn } from '../../software/keepalived/log.ts';
+import { between, longWaitMs } from '../evidence/events.ts';
 import { serverAt, stateAt } from '../evidence/states.ts';
 import type { Describer, Describers } from './story-line.ts';
 
 /** When lab starts to watch a server, the addresses that it has are reported as added. */
-const addressAdded: Describer = ({ node, subject, atMs }, run) =>
-  serverAt(run, node, atMs)?.watched === true && atMs >= 1000
+const addressAdded: Describer = ({ node, subject, atMs, shows }, run) =>
+  serverAt(run, node, atMs)?.watched === true && atMs >= 1000 && shows !== 'as-found'
     ? { text: `${node} has the address ${subject}`, category: 'detail' }
     : undefined;
 
@@ -37,15 +38,19 @@ const checkFailed: Describer = ({ node, resource = '', atMs, timedOut }, run) =>
   quotes: quotesOf(run, around(atMs, 0, 100), { server: node, about: ['priority'] }),
 });
 
+/** keepalived 1 may log this state twice, in different words. */
+const faultEntered: Describer = ({ node, atMs, shows, text }, run) => {
+  const [first] = between(run, atMs - handoverMs, atMs, { node, shows });
+  if (first?.text !== text && instanceIn(first?.text ?? '') === instanceIn(text)) return undefined;
+  const quotes = quotesOf(run, around(atMs, longWaitMs), { server: node });
+  return { text: `keepalived on ${node} enters the FAULT state`, category: 'trouble', quotes };
+};
+
 /** The lines about the service address, and about keepalived, which moves it. */
 export const addressDescribers: Describers = {
   'address-added': addressAdded,
   'address-removed': addressRemoved,
   'became-master': becameMaster,
   'check-failed': checkFailed,
-  'fault-state': ({ node, atMs }, run) => ({
-    text: `keepalived on ${node} enters the FAULT state`,
-    category: 'trouble',
-    quotes: quotesOf(run, around(atMs, longWaitMs), { server: node }),
-  }),
+  'fault-state': faultEntered,
 };

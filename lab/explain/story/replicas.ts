@@ -17,6 +17,7 @@ import type { Run } from '../evidence/run.ts';
 import { citeLines, isOff, settingNames, settingOf, settingsOf } from '../evidence/settings.ts';
 import { nextDownMs, serverAt } from '../evidence/states.ts';
 import { handlerEndMs, slowHandlerMs, whyPeerWasDropped } from '../rules/drbd.ts';
+import { quorumLossAt } from '../rules/drbd-quorum.ts';
 import type { Describer, Describers } from './story-line.ts';
 import { volumeIn } from '../../software/drbd/log.ts';
 
@@ -175,10 +176,22 @@ const fileSystem: Describer = (event, run) => {
   return { text: `the file system on ${resource} of ${node} ${problem}`, category: 'serious', quotes };
 };
 
+/** The kernel, `drbdsetup` and drbd-reactor each report a change of the quorum. */
+const quorumChanged: Describer = ({ node, subject, atMs, kind }, run) => {
+  const hadQuorum = quorumLossAt(run, node, subject, atMs) === undefined;
+  if (kind === 'replica-quorum-lost')
+    return hadQuorum
+      ? { text: `${drbdOn(run, node, subject)} loses quorum`, category: 'trouble' }
+      : undefined;
+  return hadQuorum ? undefined : { text: `${drbdOn(run, node, subject)} has quorum again`, category: 'step' };
+};
+
 /** The lines about DRBD, and about the file system on it. */
 export const replicaDescribers: Describers = {
   'replication-lost': replicationLost,
   'replication-connected': () => ({ text: 'the replicas connect', category: 'detail' }),
+  'replica-quorum-lost': quorumChanged,
+  'replica-quorum-acquired': quorumChanged,
   'resync-started': resyncStarted,
   promoted,
   demoted,

@@ -65,11 +65,14 @@ const operatorCommand: Describer = ({ node, title = '', command = '' }, { measur
 const silentSinceMs = (run: Run, atMs: number): number =>
   Math.max(lastTriggerMs(run, atMs), lastMs(run, atMs, { kind: ['fenced', 'reset-itself'] }));
 
-const peerDead: Describer = ({ node, subject, atMs }, run) => {
+const peerDead: Describer = ({ node, subject, atMs, source }, run) => {
   const peer = serverAt(run, subject, atMs);
   if (subject === node || peer === undefined || peer.declaredDead) return undefined;
   const fromMs = silentSinceMs(run, atMs);
-  const isTimeout = run.cluster.manager === 'heartbeat' || lastMs(run, atMs, { kind: 'token-lost' }) > fromMs;
+  const isTimeout =
+    run.cluster.manager === 'heartbeat' ||
+    lastMs(run, atMs, { kind: 'token-lost' }) > fromMs ||
+    source === 'kernel';
   // heartbeat declares its peer dead even if that has shut down and handed the service over.
   const hasShutDown =
     before(run, atMs, { kind: ['shutdown-begun', 'manager-started'], node: subject })?.kind ===
