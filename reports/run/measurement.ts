@@ -29,7 +29,16 @@ export function notCheckedSentence({ notChecked }: Measurement): string {
 }
 
 /** Returns what a reader of a measurement must know besides its figures. */
-export function measurementCaveats({ measurement }: Pick<RunRecord, 'measurement'>): string[] {
+export function measurementCaveats({
+  measurement,
+  events,
+}: Pick<RunRecord, 'measurement' | 'events'>): string[] {
   if (measurement === undefined) return [];
-  return [...measurement.cautions, notCheckedSentence(measurement), ...measurement.leftovers];
+  const monitors = events
+    .filter(({ kind }) => kind === 'monitor-broken')
+    .map(
+      ({ node, subject, text }) =>
+        `lab could not follow ${subject} on ${node} (${text}), so events may be missing.`,
+    );
+  return [...monitors, ...measurement.cautions, notCheckedSentence(measurement), ...measurement.leftovers];
 }

@@ -105,15 +105,9 @@ export interface TakeoverEvidence {
 export function describeTakeovers(servers: readonly string[], evidence: TakeoverEvidence): TakeoverSteps[] {
   return servers.flatMap((to) => {
     const later = [...startSteps(to, evidence), ...clientSteps(to, evidence.settings)];
-    const begins = takeoverBegins(to);
-    const release = { name: 'release', ends: [...begins, { kind: 'became-master', node: to }] };
     return [
       { cause: 'node-lost' as const, to, steps: [...stepsAfterLoss(to, evidence), ...later] },
-      {
-        cause: 'planned' as const,
-        to,
-        steps: [...(evidence.manager === 'other' ? [] : [release]), ...later],
-      },
+      { cause: 'planned' as const, to, steps: [...releaseSteps(to, servers, evidence), ...later] },
     ];
   });
 }
@@ -123,15 +117,37 @@ const takeoverBegins = (node: string): StepEnd[] => [
   { kind: 'resource-starting', node },
 ];
 
-function stepsAfterLoss(to: string, { manager, knowsDetection, settings, events }: TakeoverEvidence): Step[] {
-  const setting = ['deadtime', 'token', 'advert_int'].find((name) => name in settings);
-  const ends = [{ kind: manager === 'keepalived' ? 'became-master' : 'peer-dead', node: to }];
-  // Without its timer, nothing shows how much of the time before the detection was spent on it.
-  const detect = knowsDetection && setting !== undefined ? [{ name: 'detect', ends, setting }] : [];
-  if (manager !== 'pacemaker') return detect;
+function releaseSteps(to: string, servers: readonly string[], evidence: TakeoverEvidence): Step[] {
+  if (evidence.manager !== 'other')
+    return [{ name: 'release', ends: [...takeoverBegins(to), { kind: 'became-master', node: to }] }];
+  const ends = servers.filter((node) => node !== to).map((node) => ({ kind: 'demoted', node }));
+  return [{ name: 'release', ends }, ...reactorSteps(to, evidence)];
+}
+
+/** drbd-reactor waits before it starts the services, so that a better server can come first. */
+function reactorSteps(to: string, { events }: TakeoverEvidence): Step[] {
+  const starts = events.filter(({ node, shows }) => node === to && shows === 'services-starting');
+  const ends = [...new Set(starts.map(({ text }) => text))].map((text) => ({ kind: 'log', node: to, text }));
+  return ends.length === 0 ? [] : [{ name: 'decide', ends }];
+}
+
+function stepsAfterLoss(to: string, evidence: TakeoverEvidence): Step[] {
+  const { manager, events } = evidence;
+  const detect = detectionStep(to, evidence);
+  if (manager !== 'pacemaker') return [detect, ...reactorSteps(to, evidence)];
   const hasFenced = events.some(({ kind }) => kind === 'fence-confirmed');
   const fence = hasFenced ? [{ name: 'fence', ends: [{ kind: 'fence-confirmed' }] }] : [];
-  return [...detect, ...fence, { name: 'decide', ends: takeoverBegins(to) }];
+  return [detect, ...fence, { name: 'decide', ends: takeoverBegins(to) }];
+}
+
+function detectionStep(to: string, { manager, knowsDetection, settings }: TakeoverEvidence): Step {
+  const ends = [{ kind: manager === 'keepalived' ? 'became-master' : 'peer-dead', node: to }];
+  const setting = ['deadtime', 'token', 'advert_int', 'drbd.ping-int'].find((name) => name in settings);
+  if (!knowsDetection || setting === undefined) return { name: 'detect', ends };
+  const missed = settings['down_timer_adverts'];
+  if (missed === undefined) return { name: 'detect', ends, setting };
+  const governedBy = `advert_int=${settings['advert_int']}, down_timer_adverts=${missed}`;
+  return { name: 'detect', ends, setting, governedBy };
 }
 
 const milestones = [
@@ -152,13 +168,32 @@ function startSteps(to: string, { manager, events, stalls }: TakeoverEvidence): 
       return event === undefined ? [] : { name, event };
     })
     .sort((a, b) => a.event.atMs - b.event.atMs);
-  const steps = reached.map(({ name, event }): Step => ({ name, ends: [{ kind: event.kind, node: to }] }));
+  const steps = reached.flatMap(({ name, event }, n): Step[] => {
+    const sinceMs = reached[n - 1]?.event.atMs ?? -Infinity;
+    const own = inStalls.find((each) => each.includes(event)) ?? [];
+    const earlier = name === 'mount' ? stepsBeforeMount(own, sinceMs, event.atMs) : [];
+    return [...earlier, { name, ends: [{ kind: event.kind, node: to }] }];
+  });
   const ends = endsOfStart(to, manager, inStalls);
   if (ends.length === 0) return steps;
   // If the address starts last, its step would get the time of all the unobserved resources before it. So it
   // becomes part of the step `serve`.
   const isAddressLast = manager !== 'keepalived' && reached.at(-1)?.name === 'address';
   return [...(isAddressLast ? steps.slice(0, -1) : steps), { name: 'serve', ends }];
+}
+
+/** Other resources that start within this time are not worth a step. */
+const notableStartMs = 1000;
+
+/** A file system may have to wait for other resources, such as a volume group or an iSCSI session. */
+function stepsBeforeMount(events: readonly TimelineEvent[], sinceMs: number, mountedMs: number): Step[] {
+  const [first, ...later] = events.filter(
+    ({ kind, atMs }) => kind === 'resource-starting' && atMs > sinceMs && atMs < mountedMs,
+  );
+  const last = later.at(-1);
+  if (first === undefined || last === undefined || last.atMs - first.atMs < notableStartMs) return [];
+  const { kind, node, subject } = last;
+  return [{ name: 'other-resources', ends: [{ kind, node, subject }] }];
 }
 
 /**

@@ -7,7 +7,8 @@ import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
 import { openLink, type Dialogue } from '../access/link.ts';
 import { startFailure } from '../access/unreachable.ts';
-import { asSyslogLine, eventOf, parseJournalEntry, type JournalEntry } from './journal-entry.ts';
+import { asSyslogLine, parseJournalEntry, type JournalEntry } from './journal-entry.ts';
+import type { JournalReader } from './journal-events.ts';
 import type { Monitors } from './monitors.ts';
 import type { ServerFacts } from './server-facts.ts';
 import { shellOf, type ServerAccess } from './server-machine.ts';
@@ -44,40 +45,45 @@ export interface FollowOptions {
   journal: Journal;
   log: ServerLog;
   monitors: Monitors;
-  /** Returns lab's name for a server that a log mentions. */
-  serverNamed: (nameInLog: string) => string;
+  readEntry: JournalReader;
 }
 
 /** A line without a time stamp describes the state at most this long before it arrives. */
 const arrivalUncertaintyMs = 100;
 
-const peerKinds: readonly string[] = [
-  'peer-dead',
-  'peer-active',
-  'peer-late',
-  'fence-failed',
-  'fence-confirmed',
-];
+/**
+ * An operation that this server orders on another is dated this much earlier than its clock allows. The two
+ * clocks may be off in opposite directions, and its result must not come first.
+ */
+const orderUncertainties = 2;
 
 /** Follows a server until it is stopped, through broken connections and reboots. @throws HostError */
 export async function followServer(
   facts: ServerFacts,
-  { access, journal, log, monitors, serverNamed }: FollowOptions,
+  { access, journal, log, monitors, readEntry }: FollowOptions,
   signal: AbortSignal,
 ): Promise<FollowedServer> {
   const { name: node, destination } = facts;
   const boots: Boot[] = [];
   let cursor = '';
   let unreadableEntries = 0;
+  let monitorsBeganMs = -Infinity;
+  const complaints = new Set<string>();
 
-  const noteEvent = ({ guestMs, ...event }: MonitorEvent, boot: Boot, arrivedMs: number): void => {
-    const { subject } = event;
-    const peer = subject !== undefined && peerKinds.includes(event.kind) && { subject: serverNamed(subject) };
+  const noteEvent = (
+    { guestMs, ...event }: MonitorEvent & { node: string },
+    boot: Boot,
+    arrivedMs: number,
+    earliestMs = -Infinity,
+  ): void => {
     const arrival = { hostMs: arrivedMs, uncertaintyMs: arrivalUncertaintyMs };
     const text = withoutSecrets(event.text);
-    journal.noteDatedBy({ ...event, ...peer, kind: event.kind as EventKind, node, text }, () =>
-      guestMs === undefined ? arrival : (boot.clock.toHost(guestMs, arrivedMs) ?? arrival),
-    );
+    journal.noteDatedBy({ ...event, kind: event.kind as EventKind, text }, () => {
+      const { hostMs, uncertaintyMs } =
+        (guestMs === undefined ? undefined : boot.clock.toHost(guestMs, arrivedMs)) ?? arrival;
+      const earlierMs = event.node === node ? 0 : orderUncertainties * uncertaintyMs;
+      return { hostMs: Math.max(earliestMs, hostMs - earlierMs), uncertaintyMs: uncertaintyMs + earlierMs };
+    });
   };
   const takeEntry = (received: JournalEntry, arrivedMs: number): void => {
     const boot = boots.find(({ id }) => id === received.boot);
@@ -86,18 +92,31 @@ export async function followServer(
     else if (!isNewAfterReboot(received, boot)) return;
     boot.latestEntryMs = received.sinceBootMs;
     const entry = boot === boots[0] ? received : onClockOfToday(received, boot);
-    const event = eventOf(entry, facts.manager);
-    if (event !== undefined) noteEvent({ ...event, guestMs: entry.loggedMs }, boot, arrivedMs);
+    const { bootedAtMs, seenAfterMs } = boots[0] ?? boot;
+    for (const event of readEntry(entry, facts, bootedAtMs + seenAfterMs))
+      noteEvent({ ...event, guestMs: entry.loggedMs }, boot, arrivedMs);
     log.add(node, asSyslogLine(node, entry), () => boot.clock.toHost(entry.loggedMs, arrivedMs)?.hostMs);
   };
   const noteContact = (kind: EventKind, text: string, hostMs: number): void => {
     journal.note({ source: 'lab', node, subject: node, kind, text }, hostMs);
+  };
+  const takeLineOfMonitor = (line: string, boot: Boot, hostMs: number): void => {
+    const complaint = monitors.complaintIn(line);
+    if (complaint === undefined)
+      for (const event of monitors.parse(line))
+        noteEvent({ ...markedIfFound(event), node }, boot, hostMs, monitorsBeganMs);
+    else if (!complaints.has(complaint.about)) {
+      complaints.add(complaint.about);
+      const text = withoutSecrets(complaint.text);
+      journal.note({ source: 'lab', node, subject: complaint.about, kind: 'monitor-broken', text }, hostMs);
+    }
   };
 
   const dialogue: Dialogue = {
     words: shellOf(access),
     program: () => followProgram([boots.at(-1)?.id ?? '', cursor, ...monitors.commands]),
     onReady: ([id = '', uptimeSeconds, wallMs], hostMs) => {
+      monitorsBeganMs = hostMs;
       const isFirst = boots.length === 0;
       if (id !== boots.at(-1)?.id) {
         const boot = newBoot(id, 1000 * Number(uptimeSeconds), Number(wallMs));
@@ -112,7 +131,7 @@ export async function followServer(
       const boot = boots.at(-1);
       if (boot === undefined) return;
       if (!line.startsWith('{')) {
-        for (const event of monitors.parse(line)) noteEvent(markedIfFound(event), boot, hostMs);
+        takeLineOfMonitor(line, boot, hostMs);
         return;
       }
       const entry = parseJournalEntry(line);

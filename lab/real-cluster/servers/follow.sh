@@ -4,6 +4,7 @@
 #
 # Arguments: the id of the boot and the cursor of the last entry that lab has (both may be empty), and then
 # the commands of the monitors. The first line is "lab-ready <boot id> <seconds since the boot> <time in ms>".
+# A monitor that fails prints "lab-complaint <its number> <why>". The journal has the number 0.
 
 now_ms() {
   local now=${EPOCHREALTIME:-$(date +%s.%6N)}
@@ -14,6 +15,11 @@ now_ms() {
 # Each entry is written at once, so that it does not mix with the lines of the monitors.
 entries() {
   exec stdbuf -oL journalctl --quiet --output json "$@"
+}
+
+complain() {
+  local line
+  while read -r line; do printf '\nlab-complaint %s %s\n' "$1" "${line:0:200}"; done
 }
 
 follow_journal() {
@@ -41,13 +47,15 @@ main() {
     if [ -n "$known_boot" ] && [ "$known_boot" != "$boot" ]; then
       (entries --system --lines 2000 "_BOOT_ID=$known_boot") </dev/null
     fi
-    follow_journal </dev/null &
+    follow_journal </dev/null 2> >(complain 0) &
     cat >/dev/null
     kill $!
   )
+  number=0
   for monitor; do
+    number=$((number + 1))
     # shellcheck disable=SC2034
-    exec {input}> >(exec sh -c "$monitor" 2>/dev/null)
+    exec {input}> >({ sh -c "$monitor" || echo "it ended with status $?" >&2; } 2> >(complain "$number"))
   done
   # lab asks every second, so a minute of silence means that the connection is dead.
   while read -r -t 60 _; do now_ms lab-clock; done

@@ -1,10 +1,4 @@
 import { z } from 'zod';
-import { parseKernelLine } from '../../software/linux/log.ts';
-import { parseHeartbeatLine, heartbeatPrograms } from '../../software/heartbeat/log.ts';
-import { parseKeepalivedLine, keepalivedPrograms } from '../../software/keepalived/log.ts';
-import { parsePacemakerLine, pacemakerPrograms } from '../../software/pacemaker/log.ts';
-import type { EventKind } from '../../results/events/event-kinds.ts';
-import type { MonitorEvent } from '../../stack.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 
 export interface JournalEntry {
@@ -62,22 +56,4 @@ const maxMessageLength = 2000;
 export function asSyslogLine(node: string, { loggedMs, program, message }: JournalEntry): string {
   const oneLine = `${program}: ${message.slice(0, maxMessageLength)}`.replaceAll(/[\r\n]+/g, '; ');
   return `${new Date(loggedMs).toISOString()} ${node} ${oneLine}`;
-}
-
-/** The journal has the lines of every program, so each parser only gets those of its own. */
-const parsers = {
-  pacemaker: { programs: pacemakerPrograms, parse: parsePacemakerLine },
-  heartbeat: { programs: heartbeatPrograms, parse: parseHeartbeatLine },
-  keepalived: { programs: keepalivedPrograms, parse: parseKeepalivedLine },
-  other: undefined,
-};
-
-export function eventOf(
-  entry: JournalEntry,
-  manager: keyof typeof parsers,
-): MonitorEvent<EventKind> | undefined {
-  const line = asSyslogLine('server', entry);
-  if (entry.program === 'kernel') return parseKernelLine(line);
-  const parser = parsers[manager];
-  return parser?.programs.test(entry.program) === true ? parser.parse(line) : undefined;
 }

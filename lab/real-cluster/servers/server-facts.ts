@@ -1,7 +1,15 @@
 import type { ClusterFacts } from '../../results/cluster/cluster-facts.ts';
+import { drbdTimerOf, silenceMsOf } from '../../software/drbd/timers.ts';
+import { masterDownMsOf } from '../../software/keepalived/timers.ts';
 import { HostError } from '../../util/errors.ts';
 import { guestProgram } from '../../util/programs/guest-program.ts';
 import type { Server } from '../targets.ts';
+import {
+  instancesOfService,
+  parseKeepalivedConfig,
+  vrrpTimersOf,
+  type VrrpInstance,
+} from './keepalived-config.ts';
 import type { ServerMachine } from './server-machine.ts';
 
 export interface ServerFacts extends Server {
@@ -12,6 +20,11 @@ export interface ServerFacts extends Server {
   /** The timers that it runs with, under the names and in the units of a lab's settings. */
   timers: Record<string, number>;
   versions: Record<string, string>;
+  /** How far its local time is ahead of UTC. */
+  zoneMs: number | undefined;
+  /** Its id in a cluster that has Corosync, but not Pacemaker. */
+  nodeId: string | undefined;
+  vrrpInstances: readonly VrrpInstance[];
 }
 
 /** @throws HostError if the server cannot be reached, or its journal cannot be read */
@@ -43,7 +56,9 @@ export function parseServerFacts(server: Server, output: string): ServerFacts {
     consensus: valuesOf('consensus'),
     deadtime: valuesOf('deadtime'),
     keepalive: valuesOf('keepalive'),
-    advert_int: valuesOf('advert_int'),
+    'sbd.msgwait': valuesOf('sbd.msgwait'),
+    'drbd.ping-int': valuesOf('drbd.ping-int'),
+    'drbd.ping-timeout': valuesOf('drbd.ping-timeout'),
     'nfs.graceTime': valuesOf('grace'),
   }).flatMap(([name, texts]) => {
     const [value = NaN, ...others] = new Set(texts.map(timerValue));
@@ -54,14 +69,31 @@ export function parseServerFacts(server: Server, output: string): ServerFacts {
     return [program, words.join(' ')] as const;
   });
   const names = valuesOf('name').map((name) => name.toLowerCase());
+  const [configId = valuesOf('name')[0]?.split('.')[0] ?? ''] = valuesOf('config-id');
+  const { instances, scriptTimers } = parseKeepalivedConfig(valuesOf('keepalived.conf').join('\n'), configId);
   return {
     ...server,
     isRoot: valuesOf('user')[0] === '0',
     namesInLogs: [...new Set([...names, ...names.map((name) => name.split('.')[0] ?? name)])],
     manager: managers.find((name) => valuesOf('manager').includes(name)) ?? 'other',
-    timers: Object.fromEntries(timers),
+    timers: Object.fromEntries([...timers, ...Object.entries(scriptTimers).filter(([, value]) => value > 0)]),
     versions: Object.fromEntries(versions),
+    zoneMs: zoneMsOf(valuesOf('zone')[0] ?? ''),
+    nodeId: valuesOf('node-id')[0],
+    vrrpInstances: instances,
   };
+}
+
+/** Converts a time zone such as `+0530`. */
+function zoneMsOf(zone: string): number | undefined {
+  const zoneMs = -Date.parse(`1970-01-01T00:00:00${zone}`);
+  return /^[+-]\d{4}$/.test(zone) && !Number.isNaN(zoneMs) ? zoneMs : undefined;
+}
+
+/** Adds the timers of the VRRP instances that carry the service. */
+export function withVrrpTimers(facts: ServerFacts, addresses: readonly string[]): ServerFacts {
+  const timers = vrrpTimersOf(instancesOfService(facts.vrrpInstances, addresses));
+  return { ...facts, timers: { ...facts.timers, ...timers } };
 }
 
 /** ha.cf gives times in seconds, or with the suffix `ms`. */
@@ -78,9 +110,10 @@ export function commonTimers(servers: readonly ServerFacts[]): Record<string, nu
 
 /** Returns the longest time in which these timers detect a lost server; null if they are not known. */
 export function detectionMsOf(timers: Readonly<Record<string, number>>): number | null {
-  const { token, consensus, deadtime, keepalive = 0, advert_int: advertisement } = timers;
+  const { token, consensus, deadtime, keepalive = 0 } = timers;
   if (token !== undefined && consensus !== undefined) return token + consensus;
   if (deadtime !== undefined) return 1000 * (deadtime + keepalive);
-  // A backup waits for three advertisements, and for less than one more (RFC 5798, 6.1).
-  return advertisement === undefined ? null : 4000 * advertisement;
+  if ('advert_int' in timers) return masterDownMsOf(timers);
+  // DRBD sends no ping at the end of an interval in which it has received data.
+  return 'drbd.ping-int' in timers ? silenceMsOf(timers) + 1000 * drbdTimerOf(timers, 'ping-int') : null;
 }

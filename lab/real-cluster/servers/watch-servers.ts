@@ -7,8 +7,9 @@ import { watchForOutages, type OutageInspector } from '../../run/observe/outage-
 import { optionOf } from '../clients/mounts.ts';
 import type { Client } from '../clients/prepare-client.ts';
 import { followServer, type FollowedServer } from './follow-server.ts';
-import { monitorsOf, showsDrbd, type WatchedService } from './monitors.ts';
-import type { ServerFacts } from './server-facts.ts';
+import { journalReader } from './journal-events.ts';
+import { drbdVersionOf, monitorsOf, type WatchedService } from './monitors.ts';
+import { withVrrpTimers, type ServerFacts } from './server-facts.ts';
 import { newServerLog, type ServerLog } from './server-log.ts';
 import { serverMachine, type ServerAccess } from './server-machine.ts';
 
@@ -40,8 +41,7 @@ export function serverWatch(
   const watch = watchCluster(journal, names, undefined);
   const service = watchedService(allFacts, clients);
   const cluster = inspectedCluster(access, allFacts, clients, service);
-  const serverNamed = (nameInLog: string): string =>
-    allFacts.find(({ namesInLogs }) => namesInLogs.includes(nameInLog.toLowerCase()))?.name ?? nameInLog;
+  const readEntry = journalReader(allFacts, service.addresses);
   let healthy: Awaited<ReturnType<typeof inspectHealthy>> | undefined;
   let inspector: OutageInspector | undefined;
 
@@ -58,8 +58,8 @@ export function serverWatch(
       if (allFacts.length === 0) return;
       healthy = await inspectHealthy(cluster, signal);
       for (const facts of allFacts) {
-        const monitors = monitorsOf(facts, service);
-        servers.push(await followServer(facts, { access, journal, log, monitors, serverNamed }, signal));
+        const options = { access, journal, log, monitors: monitorsOf(facts, service), readEntry };
+        servers.push(await followServer(withVrrpTimers(facts, service.addresses), options, signal));
       }
     },
     inspectOutages: (writers, signal) => {
@@ -86,7 +86,7 @@ function watchedService(servers: readonly ServerFacts[], clients: readonly Clien
   return {
     addresses: [...new Set(clients.flatMap(({ serviceAddress }) => serviceAddress ?? []))],
     hasNfs4: versions.some((version) => version.startsWith('4')),
-    hasDrbd: servers.some(showsDrbd),
+    drbdVersion: drbdVersionOf(servers),
   };
 }
 

@@ -3,7 +3,8 @@ import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { followServer } from '../../../lab/real-cluster/servers/follow-server.ts';
-import { eventOf, parseJournalEntry } from '../../../lab/real-cluster/servers/journal-entry.ts';
+import { parseJournalEntry } from '../../../lab/real-cluster/servers/journal-entry.ts';
+import { journalReader } from '../../../lab/real-cluster/servers/journal-events.ts';
 import { monitorsOf } from '../../../lab/real-cluster/servers/monitors.ts';
 import {
   commonTimers,
@@ -45,8 +46,7 @@ describe('the facts of a real server', () => {
     expect(detectionMsOf(facts.timers)).to.equal(10_000);
   });
 
-  it('have no timer on which instances or servers disagree', () => {
-    expect(factsOf('advert_int 1', 'advert_int 3').timers).to.deep.equal({});
+  it('have no timer on which the servers disagree', () => {
     const timers = commonTimers([
       factsOf('token 3000', 'consensus 3600'),
       factsOf('token 5000', 'consensus 3600'),
@@ -69,7 +69,8 @@ describe('the facts of a real server', () => {
 describe("the entries of a real server's journal", () => {
   const kindOf = (program: string, message: unknown) => {
     const parsed = parseJournalEntry(entry('b', 1, 1, program, message));
-    return parsed && eventOf(parsed, 'pacemaker')?.kind;
+    const facts = factsOf('manager pacemaker');
+    return parsed && journalReader([facts], [])(parsed, facts, 0)[0]?.kind;
   };
 
   it('are events only if they come from the cluster', () => {
@@ -92,8 +93,8 @@ describe("the entries of a real server's journal", () => {
     expect(log.lines().map(({ line }) => line)).to.deep.equal(['minute 10', 'minute 30']);
   });
 
-  it('give only the roles of DRBD 9', () => {
-    const service = { addresses: [], hasNfs4: false, hasDrbd: true };
+  it('leave out what DRBD 9 says about a single peer', () => {
+    const service = { addresses: [], hasNfs4: false, drbdVersion: '8.4.11' };
     const lines = ['change resource name:r0 role:Primary', 'change connection name:r0 connection:StandAlone'];
     const kindsWith = (version: string) =>
       lines
@@ -122,15 +123,17 @@ describe('following a real server', function () {
         const first = now('aa', 'Node nfs2-hb state is now lost');
         writeFileSync(file('new'), `${first}{"torn\n`);
         const journal = startJournal();
-        const monitors = { commands: [], parse: () => [] };
+        const monitors = { commands: [], parse: () => [], complaintIn: () => undefined };
+        const facts = factsOf('manager pacemaker');
+        const peer = { ...facts, name: 'nfs2', namesInLogs: ['nfs2-hb'] };
         const options = {
           access: network.access,
           journal,
           log: newServerLog(),
           monitors,
-          serverNamed: () => 'nfs2',
+          readEntry: journalReader([facts, peer], []),
         };
-        const followed = await followServer(factsOf('manager pacemaker'), options, noSignal);
+        const followed = await followServer(facts, options, noSignal);
         const has = (kind: string) => journal.events.some((event) => event.kind === kind);
         await until('the first entries', () => followed.unreadableEntries === 1);
         const firstPid = Number(readFileSync(file('pid'), 'utf8'));
