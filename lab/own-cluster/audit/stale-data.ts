@@ -50,6 +50,7 @@ export const staleDataProtection: Rule = (configuration) =>
     return checks.flatMap((check) => check(protection) ?? []).slice(0, 1);
   });
 
+const unfencing = 'unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh';
 const staleTakeover = 'A standby with old data can take over, and acknowledged writes are lost.';
 const addPolicy =
   "Add 'fencing resource-and-stonith;' (resource-only if you have no fence device) to the disk section for DRBD 8.4, or the net section for DRBD 9.";
@@ -92,11 +93,7 @@ function policyWithoutHandler(protection: Protection): AuditFinding | undefined 
     consequence: 'It cannot mark a lost peer as outdated, so it refuses the promotion or blocks all writes.',
     remedy: manager === 'keepalived' ? keepalivedRemedy : `Add the handler ${suitableHandler(protection)}.`,
     about: resourcesOf(configuration, 'drbd').flatMap(({ id, type }) => [id, type]),
-    set: twinSettings(
-      protection,
-      'fence-peer=/usr/lib/drbd/crm-fence-peer.sh',
-      'unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh',
-    ),
+    set: twinSettings(protection, 'fence-peer=/usr/lib/drbd/crm-fence-peer.sh', unfencing),
   });
 }
 
@@ -141,16 +138,19 @@ function neverUnfenced(protection: Protection): AuditFinding | undefined {
       ? 'At the next failure the takeover may be blocked, even if the replicas are in sync again.'
       : 'At the next failure nothing takes over, even if the replicas are in sync again.',
     remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
-    set: twinSettings(protection, 'unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
+    set: twinSettings(protection, unfencing),
   });
 }
 
 function handlerNeverCalled(protection: Protection): AuditFinding | undefined {
-  const { manager, policy, handler, quorum, hasAllFiles } = protection;
+  const { manager, options, policy, handler, quorum, hasAllFiles } = protection;
   if (policy !== undefined || handler === undefined) return undefined;
   const exception = hasAllFiles ? '' : ', unless a missing file sets a policy';
   const message = `DRBD has a fence-peer handler, but no fencing policy, so the handler is never called${exception}.`;
-  const set = twinSettings(protection, 'fencing=resource-only');
+  // A handler that is now called needs the one that lifts its ban.
+  const lacksUnfencing =
+    handler.value.includes('crm-fence-peer') && !options.some(({ value }) => value.includes('unfence-peer'));
+  const set = twinSettings(protection, 'fencing=resource-only', ...(lacksUnfencing ? [unfencing] : []));
   if (quorum !== undefined)
     return finding('handler-never-called', 'note', handler.at, {
       message,

@@ -116,7 +116,7 @@ function targetOf(configuration: Configuration, edit: Exclude<Edit, CibEdit>): T
         editor: (text) => editNfsConf(text, edit),
       };
     case 'outside':
-      throw new CannotEdit(`lab cannot write ${edit.name} into your files.`);
+      throw new CannotEdit(`lab can neither write ${edit.name} into your files, nor give commands for it.`);
   }
 }
 

@@ -25,6 +25,7 @@ export type AttributeEdit = { kind: 'param' | 'meta'; id: string; isFenceDevice:
 export interface OperationEdit extends Pair {
   kind: 'operation';
   id: string;
+  isFenceDevice: boolean;
   action: string;
   /** Empty if the operation has none. */
   role: string;

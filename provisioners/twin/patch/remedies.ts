@@ -178,7 +178,7 @@ function fenceReplica({ finding, configuration }: Case): FileChange | undefined 
         recipe: { kind: 'dopd' },
       }
     );
-  // The settings change every resource, so none may have a stronger policy or a handler of its own.
+  // The settings change every resource, so none may have a policy or a handler of its own.
   const resources = configuration.drbd?.resources ?? [];
   const promoted = resourcesOf(configuration, 'drbd').filter(({ agent }) => agent === 'ocf:linbit:drbd');
   const canTakeHandlers = resources.every(
@@ -189,9 +189,10 @@ function fenceReplica({ finding, configuration }: Case): FileChange | undefined 
       ),
   );
   const setsPolicy = finding.set?.some((each) => each.startsWith('drbd.fencing=')) === true;
-  const weakens =
-    setsPolicy && resources.some(({ options }) => valueOf(options, 'fencing') === 'resource-and-stonith');
-  if (!canTakeHandlers || weakens) return undefined;
+  const hasPolicy = resources.some(
+    ({ options }) => (valueOf(options, 'fencing') ?? 'dont-care') !== 'dont-care',
+  );
+  if (!canTakeHandlers || (setsPolicy && hasPolicy)) return undefined;
   if (setsPolicy) return { change: 'let DRBD ban a replica with old data', risk };
   return {
     change:

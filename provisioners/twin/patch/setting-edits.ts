@@ -154,11 +154,12 @@ function resourceEdit(
 
 /** @param operation e.g. monitor-Promoted */
 function operationEdit(
-  { id, operations }: Resource,
+  resource: Resource,
   operation: string,
   { name, value }: { name: string; value: string },
   earlier: readonly Edit[],
 ): OperationEdit {
+  const { id, operations } = resource;
   const written = operations.find(
     (each) => operationName(id, valueOf(each, 'name'), valueOf(each, 'role')) === `${id}.${operation}`,
   );
@@ -183,6 +184,7 @@ function operationEdit(
   return {
     kind: 'operation',
     id,
+    isFenceDevice: kindOf(resource) === 'fence',
     action,
     role,
     name,

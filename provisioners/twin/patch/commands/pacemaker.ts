@@ -51,7 +51,7 @@ export function pacemakerCommands(configuration: Configuration, edits: readonly 
     ...(warnings.length > 0 && { why: warnings.join(' ') }),
   };
   const isInMaintenance = isOn(valueOf(configuration.cib?.properties, 'maintenance-mode'));
-  if (second === undefined || isInMaintenance)
+  if ((second === undefined && !isStructural(only)) || isInMaintenance)
     return [...quiet, ...disruptive.map((each) => ({ ...commandOf(each), ...effect }))];
   const maintenance = (value: string): Command =>
     commandOf({ kind: 'property', name: 'maintenance-mode', value });

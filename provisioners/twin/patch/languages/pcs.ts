@@ -42,7 +42,7 @@ export function pcsArguments(edit: CibEdit, isOld: boolean): string {
       return `${edit.isFenceDevice ? `stonith update ${edit.id} meta` : `resource meta ${edit.id}`} ${pairText(edit.name, edit.value)}`;
     case 'operation':
       // pcs replaces the whole operation, so all its options are repeated.
-      return `resource update ${edit.id} op ${edit.action} ${pairsText(edit.options)}`;
+      return `${edit.isFenceDevice ? 'stonith' : 'resource'} update ${edit.id} op ${edit.action} ${pairsText(edit.options)}`;
     case 'resource': {
       const { id, agent, params, monitorInterval } = edit.resource;
       const { position } = edit;
