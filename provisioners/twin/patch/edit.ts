@@ -92,6 +92,16 @@ export function editsOfKind<Kind extends Edit['kind']>(
   return edits.filter((each): each is Edit & { kind: Kind } => (kinds as string[]).includes(each.kind));
 }
 
+/** Leaves out the values of a parameter that a later edit replaces. Both times of NFS may change nfsd_args. */
+export function finalEdits(edits: readonly Edit[]): Edit[] {
+  const params = editsOfKind(edits, 'param');
+  return edits.filter(
+    (edit) =>
+      edit.kind !== 'param' ||
+      params.findLast(({ id, name }) => id === edit.id && name === edit.name) === edit,
+  );
+}
+
 /** Returns the members of a group after a resource has been put at a position. */
 export function withMember(members: readonly string[], id: string, { side, member }: Position): string[] {
   const others = members.filter((each) => each !== id);

@@ -7,6 +7,7 @@ import { UsageError } from '../../../lab/util/errors.ts';
 import { applySteps, type Outcome } from './apply-steps.ts';
 import type { Command, FileChange } from './change.ts';
 import { commandsFor } from './commands/commands.ts';
+import { finalEdits } from './edit.ts';
 import { needsOf } from './needs.ts';
 import { stepsOf, type Step } from './plan-changes.ts';
 import { showsEdit } from './read-back.ts';
@@ -61,11 +62,12 @@ async function ineffectiveSteps(
     if (error instanceof UsageError) return undefined;
     throw error;
   });
-  const isShown = ({ edits = [] }: Step): boolean =>
-    edits.every((own, n) =>
-      own.every((edit) => copy?.configurations[n] && showsEdit(copy.configurations[n], edit)),
-    );
-  const missing = written.filter((step) => !isShown(step));
+  const unshown = cluster.configurations.flatMap((_, n) => {
+    const configuration = copy?.configurations[n];
+    const edits = finalEdits(written.flatMap((step) => step.edits?.[n] ?? []));
+    return edits.filter((edit) => configuration === undefined || !showsEdit(configuration, edit));
+  });
+  const missing = written.filter((step) => step.edits?.flat().some((edit) => unshown.includes(edit)));
   const isReadable = copy !== undefined && copy.unread.length <= cluster.unread.length;
   return (isReadable || missing.length > 0 ? missing : written).toReversed();
 }
@@ -74,9 +76,8 @@ function patchOf(
   { configurations: [configuration] }: OwnCluster,
   { diff, tried, set, unpatched }: Outcome,
 ): Patch {
-  const edits = distinctBy(
-    tried.flatMap((step) => step.edits?.flat() ?? []),
-    (edit) => JSON.stringify(edit),
+  const edits = distinctBy(finalEdits(tried.flatMap((step) => step.edits?.flat() ?? [])), (edit) =>
+    JSON.stringify(edit),
   );
   const { needs, set: ofAgents } = needsOf(configuration, edits);
   return { diff, commands: commandsFor(configuration, edits), needs, set: [...set, ...ofAgents], unpatched };
