@@ -124,12 +124,14 @@ export function slowFencing(stall: Stall): Claim[] {
     if (toMs - fromMs < longWaitMs || !isAwaited) return [];
     const sbd = sbdTimerOf(server, { fromMs, toMs }, stall);
     const fenced = between(stall, fromMs, toMs, { kind: 'fenced', subject: server }).at(-1);
+    // The steps of a real cluster do not name the timer of SBD, so this claim replaces the whole step.
+    const isStep = stall.measurement !== undefined && sbd !== undefined;
+    const lostMs = lastMs(stall, fromMs, { kind: 'peer-dead', subject: server });
     return {
-      fromMs,
+      fromMs: isStep && fromMs - lostMs < longWaitMs ? lostMs : fromMs,
       toMs,
       strength: 'seen',
-      // The steps of a real cluster do not name the timer of SBD.
-      phase: stall.measurement !== undefined && sbd !== undefined ? 'fence' : undefined,
+      phase: isStep ? 'fence' : undefined,
       because: `fencing of ${server} takes ${inSeconds(toMs - fromMs)}`,
       server,
       event: fenced ?? confirmed,
