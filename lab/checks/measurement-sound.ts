@@ -1,4 +1,5 @@
 import { combineJudgements, type Check, type Judgement } from '../check.ts';
+import { isOwnClient, machineOf } from '../results/clients/own-client.ts';
 import type { ClientResult, RunRecord, Load } from '../results/record.ts';
 import { inSeconds, sum } from '../results/figures.ts';
 import { groupBy } from '../util/group-by.ts';
@@ -58,13 +59,15 @@ export const measurementSound: Check = {
       ...(record.measurement === undefined ? [judgeHost(record)] : []),
       ...judgeLoad(record, firstFaultMs),
       judgeClocks(record),
-      ...record.clients.map((client) =>
-        judgeSchedule(
-          record.measurement === undefined ? client : withSkippedWrites(client),
-          started?.atMs ?? 0,
-          firstFaultMs,
+      ...record.clients
+        .filter(({ name }) => !isOwnClient(name))
+        .map((client) =>
+          judgeSchedule(
+            record.measurement === undefined ? client : withSkippedWrites(client),
+            started?.atMs ?? 0,
+            firstFaultMs,
+          ),
         ),
-      ),
     ]);
   },
 };
@@ -160,7 +163,7 @@ function busyHost({ steal, others }: Load, { when, fromMs, toMs }: Period): stri
 function judgeClocks({ clocks, clients, measurement }: RunRecord): Judgement {
   const limitMs = measurement === undefined ? clockLimitMs : remoteClockLimitMs;
   const unread = clients.find(
-    ({ name }) => !clocks.some((clock) => clock.node === name && clock.readings > 0),
+    ({ name }) => !clocks.some((clock) => clock.node === machineOf(name) && clock.readings > 0),
   );
   if (unread !== undefined)
     return { verdict: 'unknown', message: `the clock of ${unread.name} was never read` };

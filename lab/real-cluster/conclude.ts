@@ -1,5 +1,5 @@
 import type { WriterData } from '../probe.ts';
-import { flappingMs, hasRecovered } from '../results/clients/recovery.ts';
+import { flappingMs, hasRecovered, operationsOf } from '../results/clients/recovery.ts';
 import type { RunRecord } from '../results/record.ts';
 import type { Journal } from '../run/observe/journal.ts';
 import type { Applications } from '../run/writers/applications.ts';
@@ -8,17 +8,22 @@ import type { ReadBackResult } from '../stack.ts';
 import { LabError, ignoring } from '../util/errors.ts';
 import type { Progress } from '../util/progress.ts';
 import { waitFor, type PollResult } from '../util/time/wait.ts';
-import type { WritingClient } from './clients/prepare-client.ts';
-import { readBack } from './clients/read-back.ts';
-import { intervalMsOf } from './clients/workloads.ts';
+import type { Client, WritingClient } from './clients/client.ts';
+import { joinReadBacks, readBack } from './clients/read-back.ts';
+import { readTables } from './clients/read-tables.ts';
+import { intervalMsOf, type WorkingClient } from './clients/workloads.ts';
+import { isDataTarget } from './kinds/target.ts';
 import type { ClientStatus, MeasureRequest } from './request.ts';
 import type { ServerWatch } from './servers/watch-servers.ts';
-import { lastInterruptedMs, statusOf, type WorkingClient } from './watch-clients.ts';
+import { lastInterruptedMs, statusOf } from './watch-clients.ts';
 
 /** Everything that runs during a measurement. */
 export interface Running {
   journal: Journal;
-  clients: WorkingClient[];
+  clients: Client[];
+  /** The clients with a built-in writer, and those with the user's own command if that works steadily. */
+  writers: WorkingClient[];
+  callers: WorkingClient[];
   /** For each client that writes, the other clients that see its folder. */
   readers: Map<WritingClient, WritingClient[]>;
   servers: ServerWatch;
@@ -50,13 +55,14 @@ const lockAnswerWhileBlockedMs = 10_000;
  */
 export async function conclude(
   { settings, offlineSeconds }: MeasureRequest,
-  { journal, clients, readers, servers, lock, applications }: Running,
+  { journal, clients, writers, callers, readers, servers, lock, applications }: Running,
   progress: Progress,
   skip: AbortSignal,
 ): Promise<Conclusion> {
-  const inState = (wanted: ClientStatus['state']): string[] =>
-    clients
-      .map((each) => statusOf(each, intervalMsOf(settings), journal.nowMs()))
+  const working = [...writers, ...callers];
+  const inState = (wanted: ClientStatus['state'], among = working): string[] =>
+    among
+      .map((each) => statusOf(each, journal.nowMs()))
       .flatMap(({ name, state }) => (state === wanted ? name : []));
   const untilNone = async (title: string, awaited: () => string[], timeoutMs: number): Promise<void> => {
     const names = awaited();
@@ -73,49 +79,69 @@ export async function conclude(
     const giveUpMs = journal.nowMs() + lastWritesMs;
     await untilNone(
       inState('blocked').length > 0 ? 'wait for the last write of' : 'confirm the recovery of',
-      () =>
-        clients
-          .filter((each) => mayRecover(each, journal.nowMs(), giveUpMs))
-          .map(({ client }) => client.name),
+      () => working.filter((each) => mayRecover(each, journal.nowMs(), giveUpMs)).map(({ name }) => name),
       lastWritesMs + 2 * flappingMs(intervalMsOf(settings)),
     );
     await servers.endInspections();
-    const isBlocked = inState('blocked').length > 0;
+    const isBlocked = inState('blocked', writers.length > 0 ? writers : callers).length > 0;
+    const endedEarly = callers.filter(({ writer }) => writer.ended);
     if (applications.writers.length > 0)
       await progress.step('wait for the last calls of your client', () =>
         applications.conclude(!isBlocked, skip).catch(ignoring(LabError)),
       );
-    const stoppedMs = journal.nowMs();
-    const { data, lost } = await stopWriters(clients);
+    const writersStoppedMs = journal.nowMs();
+    const { data, lost } = await stopWriters(writers);
     const timeoutMs = isBlocked ? lockAnswerWhileBlockedMs : lockAnswerMs;
     if (lock !== undefined)
       await progress.step('check the file lock', () =>
         lock.conclude({ timeoutMs, signal: skip }).catch(ignoring(LabError)),
       );
-    const readBacks =
-      readers.size === 0
-        ? { texts: [], unread: [] }
-        : await progress.step('read back every acknowledged write', () => readBack(readers, isBlocked, skip));
+    const readAll = () =>
+      Promise.all([readBack(readers, isBlocked, skip), ...readTables(clients, data, isBlocked, skip)]);
+    const hasData = clients.some(({ target }) => isDataTarget(target));
+    const readBacks = joinReadBacks(
+      hasData ? await progress.step('read back every acknowledged write', readAll) : [],
+    );
     const [locks = null, calls] = await Promise.all([lock?.stop(), applications.stop()]);
+    for (const caller of callers.filter(({ client }) => client.program === undefined)) {
+      const { name, keeper } = caller.client;
+      const why = keeper.whyLost ?? (endedEarly.includes(caller) ? 'its calls have ended early' : undefined);
+      if (why !== undefined) lost.set(name, why);
+    }
+    const followed = callers.filter((each) => !endedEarly.includes(each) && !lost.has(each.client.name));
+    data.push(...followed.flatMap((each) => dataOfCaller(each, calls)));
+    // The user's client stops first, because client.verify follows it. It must not seem to stall meanwhile.
+    const stoppedMs = Math.min(writersStoppedMs, ...calls.map((each) => each.stoppedMs));
     return { stoppedMs, data, lost, readBacks, locks, calls };
   } finally {
     stopGivingUp();
   }
 }
 
+/** Returns the calls of the user's own client as if a writer had made them. They have no records. */
+function dataOfCaller({ name, client, writer }: WorkingClient, calls: Conclusion['calls']): WriterData[] {
+  return calls
+    .filter((each) => each.client === client.name)
+    .map((application) => {
+      const samples = operationsOf(application.samples);
+      const ledger = samples.flatMap(({ error }, sequence) => (error === null ? { sequence, crc: '' } : []));
+      return { client: name, intervalMs: writer.recovery.intervalMs, samples, ledger, path: '' };
+    });
+}
+
 /** Returns true if a client has yet to show that it keeps working, and was not interrupted after `giveUpMs`. */
 function mayRecover(working: WorkingClient, nowMs: number, giveUpMs: number): boolean {
   const { recovery } = working.writer;
-  const { state } = statusOf(working, recovery.intervalMs, nowMs);
+  const { state } = statusOf(working, nowMs);
   if (state === 'lost' || lastInterruptedMs(working, nowMs) > giveUpMs) return false;
   return state === 'blocked' || !hasRecovered(recovery);
 }
 
 /** Once the operator has skipped the rest, nothing may wait for a client that does not answer. */
-function giveUpWhenSkipped(clients: readonly WorkingClient[], skip: AbortSignal): () => void {
+function giveUpWhenSkipped(clients: readonly Client[], skip: AbortSignal): () => void {
   const timer = setInterval(() => {
     if (!skip.aborted) return;
-    for (const { keeper } of clients.map(({ client }) => client))
+    for (const { keeper } of clients)
       if (!keeper.isAnswering)
         keeper.giveUp('it did not answer, and the wait for it was skipped with Ctrl-C');
   }, 100);

@@ -1,16 +1,20 @@
 import { startJournal } from '../run/observe/journal.ts';
 import { untilAllWrite, untilOnSchedule } from '../run/writers/writer-waits.ts';
 import { awaitAll } from '../util/concurrent.ts';
+import { formatDuration } from '../util/time/duration.ts';
+import { pause } from '../util/time/wait.ts';
 import { lockPairOf } from './clients/lock-pair.ts';
 import { findReaders } from './clients/find-readers.ts';
-import { isWriting, type Client } from './clients/prepare-client.ts';
+import { isWriting, type Client } from './clients/client.ts';
+import { ownClientOn } from './clients/own-client.ts';
+import { watchNames } from './clients/watch-names.ts';
 import { visitClient, type Visit } from './clients/visit.ts';
 import {
   intervalMsOf,
-  ownClientOn,
   startLockTest,
   startWriterOn,
   watchConnections,
+  type WorkingClient,
 } from './clients/workloads.ts';
 import { clientOutputIn, type ClientOutput } from './command/client-output.ts';
 import { outputCautions } from './command/output-cautions.ts';
@@ -22,7 +26,7 @@ import type { LocalFolders, MeasureRequest, Operator } from './request.ts';
 import { readServerFacts, type ServerFacts } from './servers/server-facts.ts';
 import { serverMachine } from './servers/server-machine.ts';
 import { serverWatch, type ServerWatch } from './servers/watch-servers.ts';
-import { watchUntilEnd, type Watch, type WorkingClient } from './watch-clients.ts';
+import { watchUntilEnd, type Watch } from './watch-clients.ts';
 
 /** The machines of a measurement, once lab has shown that it can use them. */
 interface Prepared extends Pick<Running, 'readers'> {
@@ -64,6 +68,7 @@ export async function measureCluster(
     const journal = startJournal();
     servers = serverWatch(request.access, prepared.serverFacts, prepared.clients, journal);
     const running = await start(request, prepared, { journal, servers, clientOutput }, operator);
+    await writeForRpo(request, operator);
     const { end } = operator.begin();
     const beganMs = journal.nowMs();
     if (commandFolder !== undefined) command = startFaultCommand(request, commandFolder, journal, progress);
@@ -126,10 +131,16 @@ async function start(
     const working: WorkingClient[] = [];
     for (const client of clients) {
       watchConnections(client, journal);
-      working.push({ client, writer: await startWriterOn(client, settings, runStartMs) });
+      watchNames(client, journal);
+      if (client.program !== undefined)
+        working.push({
+          name: client.name,
+          client,
+          writer: await startWriterOn(client, settings, runStartMs),
+        });
     }
-    const applications = ownClientOn(clients, settings, runStartMs);
-    await applications.start(signal, clientOutput?.keep);
+    const ownClient = ownClientOn(clients, settings, runStartMs);
+    await ownClient.start(signal, clientOutput?.keep);
     const writers = working.map(({ writer }) => writer);
     const intervalMs = intervalMsOf(settings);
     // A writer that stays late is not waited for. The check of the measurement will say so.
@@ -137,8 +148,28 @@ async function start(
     if (late === undefined)
       journal.note({ source: 'lab', kind: 'schedule-kept', text: 'the writers are on schedule' });
     await untilAllWrite(writers, { timeoutMs: firstWritesWithinMs + firstWrites * intervalMs, signal });
-    return { journal, clients: working, readers, servers, lock, applications };
+    const { applications } = ownClient;
+    const callers = ownClient.steadyCallers();
+    return { journal, clients, writers: working, callers, readers, servers, lock, applications };
   });
+}
+
+const longestLeadSeconds = 300;
+
+/**
+ * A loss that includes the first write may reach back further. So the fault command waits until a loss within
+ * the RPO would not.
+ */
+async function writeForRpo(
+  { rpoSeconds = 0, command }: MeasureRequest,
+  { progress, abandon }: Operator,
+): Promise<void> {
+  const leadSeconds = Math.min(rpoSeconds, longestLeadSeconds);
+  if (command.length > 0 && leadSeconds > 0)
+    await progress.step(
+      `write for ${formatDuration(Math.ceil(leadSeconds))} more before the fault, to cover the RPO`,
+      () => pause(1000 * leadSeconds, abandon),
+    );
 }
 
 async function measure(
@@ -147,16 +178,16 @@ async function measure(
   operator: Operator,
   { command, end }: Pick<Watch, 'command' | 'end'>,
 ): Promise<Conclusion & Pick<Observations, 'endedBy'>> {
-  const { journal, clients, servers } = running;
+  const { journal, writers, callers, servers } = running;
   const inspecting = new AbortController();
   servers.inspectOutages(
-    clients.map(({ writer }) => writer),
+    (writers.length > 0 ? writers : callers).map(({ writer }) => writer),
     inspecting.signal,
   );
   const endedBy = await watchUntilEnd({
     request,
     journal,
-    clients,
+    clients: [...writers, ...callers],
     servers,
     command,
     operator,

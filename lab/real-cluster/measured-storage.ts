@@ -4,7 +4,7 @@ import { networkInterfaces, tmpdir } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { unlessThrows } from '../util/errors.ts';
 import { isNfs, isOnNetwork, type Mount } from './clients/mounts.ts';
-import type { Client } from './clients/prepare-client.ts';
+import type { Client } from './clients/client.ts';
 import { hostsOfMount, isWithin, storageOf, type Storage } from './local-storage.ts';
 import type { Server } from './targets.ts';
 

@@ -1,8 +1,9 @@
 import type { Settings } from '../stack.ts';
 import type { Progress } from '../util/progress.ts';
+import type { Target } from './kinds/target.ts';
 import type { Measured } from './measured-storage.ts';
 import type { ServerAccess } from './servers/server-machine.ts';
-import type { Server, Target } from './targets.ts';
+import type { Server } from './targets.ts';
 
 /** What the user has asked `lab measure` for. */
 export interface MeasureRequest {
@@ -14,7 +15,10 @@ export interface MeasureRequest {
   /** The command that causes the fault; empty if the user does that by hand. */
   command: readonly string[];
   forMs: number | undefined;
+  /** The recovery time objective. */
   maxStallSeconds: number | undefined;
+  /** The recovery point objective; undefined if any loss fails. */
+  rpoSeconds: number | undefined;
   /** How long a client goes on without a connection to lab. */
   offlineSeconds: number;
   name: string | undefined;
@@ -39,7 +43,8 @@ export interface ClientStatus {
   /** For a blocked client: for how long. */
   blockedMs: number;
   acknowledged: number;
-  onlyConnects: boolean;
+  /** What `acknowledged` counts, e.g. `commit`. */
+  operation: string;
 }
 
 /** The person who causes the fault, and watches the measurement. */

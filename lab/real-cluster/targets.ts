@@ -1,32 +1,20 @@
-import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../util/errors.ts';
+import { parseAddress } from './kinds/address.ts';
+import { parseFolder, targetForms } from './kinds/folder.ts';
+import { mysqlPasswordFile, parseMysql } from './kinds/mysql.ts';
+import { parsePostgres, postgresPasswordFile } from './kinds/postgres.ts';
+import type { Place, Target } from './kinds/target.ts';
+import { badUrl, hasPassword, partsOf, type UrlParts } from './kinds/url.ts';
 
-/** What one client measures. */
-export type Target = FolderTarget | AddressTarget;
-
-interface AnyTarget {
-  /** As the user wrote it. */
-  text: string;
-  /** The client's name in the record. */
-  client: string;
-  /** What ssh connects to; undefined for this machine. */
-  destination: string | undefined;
-}
-
-export interface FolderTarget extends AnyTarget {
-  kind: 'folder';
-  path: string;
-}
-
-export interface AddressTarget extends AnyTarget {
-  kind: 'address';
-  protocol: 'tcp' | 'http';
-  host: string;
-  port: number;
-}
-
-/** A connection or a request that takes longer than this has failed. The clients of a twin wait as long. */
-export const requestTimeoutMs = 2000;
+const parsers = new Map<string, (parts: UrlParts) => Place>([
+  ['tcp', (parts) => parseAddress('tcp', parts)],
+  ['http', (parts) => parseAddress('http', parts)],
+  ['https', (parts) => parseAddress('https', parts)],
+  ['postgres', parsePostgres],
+  ['postgresql', parsePostgres],
+  ['mysql', parseMysql],
+  ['mariadb', parseMysql],
+]);
 
 export interface Server {
   name: string;
@@ -36,14 +24,18 @@ export interface Server {
 const maxMachines = 32;
 /** A destination cannot begin with a hyphen, so ssh never takes it for an option. */
 const destinationPattern = String.raw`(?:\w[\w.@-]*@)?\w[\w.-]*`;
-const targetForms = 'write /path, host:/path, tcp://address:port, http://address or host:tcp://address:port';
 
-/** Reads the targets and servers of a command line, and gives each a name of its own. @throws UsageError */
+/**
+ * Reads the targets and servers of a command line, and gives each a name of its own. A host with nothing
+ * after its colon only runs the user's own client, and so does this machine if there is no target.
+ * @throws UsageError
+ */
 export function parseMachines(
   targetTexts: readonly string[],
   serverTexts: readonly string[],
   here: { cwd: string; platform: NodeJS.Platform },
 ): { targets: Target[]; servers: Server[] } {
+  for (const text of [...targetTexts, ...serverTexts]) ensureNoPassword(text);
   for (const texts of [targetTexts, serverTexts]) ensureFewAndDistinct(texts);
   const taken = new Set<string>();
   const uniqueName = (destination: string | undefined): string => {
@@ -56,14 +48,46 @@ export function parseMachines(
   const servers = serverTexts
     .map(checkedDestination)
     .map((each) => ({ name: uniqueName(each), destination: each }));
-  const targets = targetTexts.map((text) => {
+  const targets = targetTexts.map((text): Target => {
     const { destination, place } = splitTarget(text, here.platform);
-    const what = place.includes('://')
-      ? parseAddress(place, text)
-      : parseFolder(place, destination, here.cwd);
-    return { text, client: uniqueName(destination), destination, ...what };
+    const client = { client: uniqueName(destination), destination };
+    if (place === '') return { ...client, kind: 'own-client', text: `your client on ${destination ?? ''}` };
+    const what = place.includes('://') ? parseUrl(place) : parseFolder(place, destination, here.cwd);
+    return { ...client, ...what, text };
   });
+  if (targets.length === 0) {
+    ensureLinux('your client', here.platform, 'web1:');
+    const client = uniqueName(undefined);
+    targets.push({ kind: 'own-client', text: 'your client', client, destination: undefined });
+  }
   return { targets, servers };
+}
+
+/** The message must not repeat the target. */
+function ensureNoPassword(text: string): void {
+  if (!hasPassword(text)) return;
+  const problem = 'a URL has a password or a token, which reports and process lists would show';
+  if (/postgres(?:ql)?:\/\//i.test(text))
+    throw new UsageError(
+      problem,
+      `put it into ${postgresPasswordFile} on the client, as host:port:database:user:password, with mode 600`,
+    );
+  if (/(?:mysql|mariadb):\/\//i.test(text))
+    throw new UsageError(
+      problem,
+      `put it into ${mysqlPasswordFile} on the client, as password=... below [client], with mode 600`,
+    );
+  throw new UsageError(problem, 'name a page that needs no login, or use --client with curl and ~/.netrc');
+}
+
+function parseUrl(url: string): Place {
+  const parts = partsOf(url);
+  const parse = parsers.get(parts?.scheme ?? '');
+  if (parts !== undefined && parse !== undefined) return parse(parts);
+  throw badUrl(
+    url,
+    'write a tcp, http, https, postgres or mysql URL without spaces and #; for anything else, use --client',
+  );
 }
 
 function ensureFewAndDistinct(texts: readonly string[]): void {
@@ -91,33 +115,16 @@ function splitTarget(text: string, platform: NodeJS.Platform): { destination?: s
   // As for scp, a colon before the first slash ends the name of a host.
   const [, destination, place] = isDrive ? [] : (/^([^/]*?):(?!\/\/)(.*)$/.exec(text) ?? []);
   if (destination !== undefined) return { destination: checkedDestination(destination), place: place ?? '' };
-  if (platform !== 'linux')
-    throw new UsageError(
-      `${inQuotes(text)} would be measured from this computer, but the writers need Linux`,
-      'name a Linux client, e.g. web1:/mnt/share or web1:tcp://192.0.2.100:443',
-    );
+  ensureLinux(inQuotes(text), platform, 'web1:/mnt/share or web1:tcp://192.0.2.100:443');
   return { place: text };
 }
 
-function parseFolder(
-  place: string,
-  destination: string | undefined,
-  cwd: string,
-): Pick<FolderTarget, 'kind' | 'path'> {
-  if (destination === undefined) return { kind: 'folder', path: resolve(cwd, place) };
-  if (place.startsWith('/')) return { kind: 'folder', path: place.replace(/(?<=.)\/+$/, '') };
-  throw new UsageError(`${inQuotes(`${destination}:${place}`)} has no absolute path`, targetForms);
-}
-
-function parseAddress(place: string, text: string): Omit<AddressTarget, keyof AnyTarget> {
-  const [, protocol, host, portText] = /^(tcp|http):\/\/(\w[\w.-]*)(?::(\d{1,5}))?\/?$/.exec(place) ?? [];
-  const port = Number(portText ?? (protocol === 'http' ? 80 : 0));
-  if ((protocol === 'tcp' || protocol === 'http') && host !== undefined && port > 0 && port < 65_536)
-    return { kind: 'address', protocol, host, port };
-  throw new UsageError(
-    `${inQuotes(text)} is not an address that lab can measure`,
-    'write tcp://address:port or http://address[:port], with IPv4 and no path; for anything else, add --client',
-  );
+function ensureLinux(target: string, platform: NodeJS.Platform, example: string): void {
+  if (platform !== 'linux')
+    throw new UsageError(
+      `${target} would be measured from this computer, but the writers need Linux`,
+      `name a Linux client, e.g. ${example}`,
+    );
 }
 
 /**

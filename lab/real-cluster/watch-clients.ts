@@ -1,20 +1,15 @@
+import { operationOf } from '../results/clients/operations.ts';
+import { isOwnClient, ownClientWorkload } from '../results/clients/own-client.ts';
 import { flappingMs, unendedTrouble } from '../results/clients/recovery.ts';
 import type { Period } from '../results/events/timeline.ts';
 import type { EndReason } from '../results/measurement.ts';
 import type { Journal } from '../run/observe/journal.ts';
 import { pause } from '../util/time/wait.ts';
-import type { Client } from './clients/prepare-client.ts';
-import { intervalMsOf, type FollowedWriter } from './clients/workloads.ts';
+import { intervalMsOf, type FollowedWriter, type WorkingClient } from './clients/workloads.ts';
 import type { RunningFaultCommand } from './fault-command.ts';
 import type { ClientStatus, MeasureRequest, Operator } from './request.ts';
 import type { ServerWatch } from './servers/watch-servers.ts';
 import { reasonToEnd } from './when-to-end.ts';
-
-/** A client with its running writer. */
-export interface WorkingClient {
-  client: Client;
-  writer: FollowedWriter;
-}
 
 export interface Watch {
   request: MeasureRequest;
@@ -33,15 +28,17 @@ const blockedAfterMs = 1000;
 const forgetLinesEveryMs = 30_000;
 
 /** A client that works only on and off counts as blocked, until it has recovered. */
-export function statusOf({ client, writer }: WorkingClient, intervalMs: number, nowMs: number): ClientStatus {
-  const { name, keeper, folder } = client;
+export function statusOf({ name, client, writer }: WorkingClient, nowMs: number): ClientStatus {
+  const { keeper } = client;
+  const { intervalMs } = writer.recovery;
   const overdueMs = nowMs - (writer.lastAcknowledgedMs ?? 0) - intervalMs;
   const isOverdue = overdueMs >= blockedAfterMs;
   const onAndOff = unendedTrouble(writer.recovery);
   const untilMs = isOverdue || onAndOff === undefined ? nowMs : onRunClock(onAndOff.endMs, writer);
   const blockedMs =
     onAndOff === undefined ? overdueMs : untilMs - onRunClock(onAndOff.startMs, writer) - intervalMs;
-  const common = { name, blockedMs, acknowledged: writer.acknowledged, onlyConnects: folder === undefined };
+  const operation = operationOf(isOwnClient(name) ? ownClientWorkload : client.workload);
+  const common = { name, blockedMs, acknowledged: writer.acknowledged, operation };
   if (keeper.whyLost !== undefined || writer.ended) return { ...common, state: 'lost' };
   if (blockedMs < blockedAfterMs) return { ...common, state: 'working' };
   if (isOverdue && !keeper.isAnswering) return { ...common, state: 'unreachable' };
@@ -73,7 +70,7 @@ export async function watchUntilEnd(watch: Watch): Promise<EndReason> {
   let forgottenMs = beganMs;
   for (;;) {
     const nowMs = journal.nowMs();
-    const statuses = clients.map((each) => statusOf(each, intervalMsOf(settings), nowMs));
+    const statuses = clients.map((each) => statusOf(each, nowMs));
     operator.show(statuses);
     if (statuses.every(({ state }) => state === 'lost')) return 'lost';
     noteTrouble(troubles, statuses, nowMs);

@@ -37,7 +37,11 @@ const MeasuredTarget = z.strictObject({
   target: z.string(),
   /** The name of its client in this record. */
   client: z.string(),
-  /** The mount that has the folder; absent for an address. */
+  /** The absolute path of a folder. Absent before version 18. */
+  path: z.string().optional(),
+  /** The table that lab created in a database. */
+  table: z.string().optional(),
+  /** The mount that has the folder; absent for other targets. */
   mount: z.strictObject({ type: z.string(), source: z.string(), options: z.string() }).optional(),
   /** Set if lab lost the client. Its writes are then not among `clients`. */
   whyLost: z.string().optional(),
@@ -58,6 +62,8 @@ export const Measurement = z.strictObject({
   name: z.string().nullable(),
   note: z.string().nullable(),
   targets: z.array(MeasuredTarget),
+  /** The user's `--rpo`. Without it, any loss fails. */
+  rpoSeconds: z.number().nonnegative().optional(),
   /** The servers whose journals were followed. */
   servers: z.array(z.strictObject({ name: z.string(), destination: z.string() })),
   /** null if the fault was caused by hand. */

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { Application } from './clients/applications.ts';
 import { ClusterFacts, phaseTimerFields } from './cluster/cluster-facts.ts';
 import { Inspections } from './cluster/inspection.ts';
+import { ownClientWorkload } from './clients/own-client.ts';
 import { Samples } from './clients/stall.ts';
 import { TimelineEvent } from './events/timeline.ts';
 import { Proviso, TwinFacts } from './cluster/twin-facts.ts';
@@ -138,7 +139,7 @@ export const ClientResult = z.strictObject({
   name: z.string(),
   /** The service that it uses, if there are several. */
   service: z.string().optional(),
-  /** The kind of its writer, e.g. `nfs-append` or `sql-insert`. Absent in older records. */
+  /** The kind of its writer, e.g. `nfs-append`, `sql-commit` or `own-client`. Absent in older records. */
   workload: z.string().optional(),
   /** The client's longest stall in the first window, e.g. the failover; null if none was measured. */
   stallSeconds: z.number().nonnegative().nullable(),
@@ -416,11 +417,11 @@ export type Losses = Partial<Pick<ClientResult, 'lost' | 'damaged'>>;
 export const lossOf = ({ lost, damaged }: Losses): number => (lost ?? 0) + (damaged ?? 0);
 export const hasLoss = (clients: readonly Losses[]): boolean => clients.some(lossOf);
 
-/** Returns false for a client that only connects, so that it has no data to lose. */
+/** Returns false for a client that only connects, and for the user's own. lab knows no data of theirs. */
 export const writesData = (
   { workload }: Pick<ClientResult, 'workload'>,
   { twin }: Pick<RunRecord, 'twin'>,
-): boolean => (twin === undefined ? workload !== 'connect' : twin.writes);
+): boolean => (twin === undefined ? workload !== 'connect' && workload !== ownClientWorkload : twin.writes);
 
 /** Returns true if no client of a run writes data. */
 export function onlyConnects(record: Pick<RunRecord, 'twin' | 'clients'>): boolean {

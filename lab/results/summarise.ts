@@ -6,6 +6,7 @@ import type { ClientResult, RunRecord } from './record.ts';
 import type { PhaseSummary, RunSummary } from './run-summary.ts';
 import { sumByName } from '../util/statistics.ts';
 import { sum } from './figures.ts';
+import { isOwnClient } from './clients/own-client.ts';
 import { windowsOfAllServices } from './clients/service-windows.ts';
 
 /** Messages are truncated to this length, because guest output can be arbitrarily long. */
@@ -15,6 +16,7 @@ const maxTextLength = 600;
 export function summaryOf(record: RunRecord, night: string | null): RunSummary {
   const windows = windowsOfAllServices(record);
   const faultDelay = record.blow;
+  const writers = record.clients.filter(({ name }) => !isOwnClient(name));
   const band = record.windows[0]?.prediction?.band ?? null;
   return {
     id: record.id,
@@ -41,8 +43,8 @@ export function summaryOf(record: RunRecord, night: string | null): RunSummary {
     })),
     budgets: windows.map(({ budget }) => budget.seconds),
     errors: errorsOf(record.clients),
-    lost: sumOfKnown(record.clients.map(({ lost }) => lost)),
-    damaged: sumOfKnown(record.clients.map(({ damaged }) => damaged)),
+    lost: sumOfKnown(writers.map(({ lost }) => lost)),
+    damaged: sumOfKnown(writers.map(({ damaged }) => damaged)),
     unseenLoss: (record.unseenLoss ?? 0) * record.clients.length,
     // `tenures` are the periods in which each node held the service.
     overlapMs: Math.max(0, ...overlapsOf(record.tenures).map(({ fromMs, toMs }) => toMs - fromMs)),

@@ -1,5 +1,9 @@
+import { operationOf } from '../../lab/results/clients/operations.ts';
+import { isOwnClient } from '../../lab/results/clients/own-client.ts';
 import { isInside, onAndOffPeriods, operationsOf } from '../../lab/results/clients/recovery.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
+import { sum } from '../../lab/results/figures.ts';
+import { sumByName } from '../../lab/util/statistics.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { count, counted } from '../../lab/util/text/counted.ts';
 import { listed } from '../shared/figures.ts';
@@ -18,8 +22,38 @@ export function onAndOffSentence(record: RunRecord): string {
   const during = operations.filter(({ endMs }) => isInside(endMs, period));
   const failed = during.filter(({ error }) => error !== null).length;
   const failures =
-    failed === 0 ? '' : `, and ${count(failed)} of its ${counted(during.length, 'write')} failed`;
+    failed === 0
+      ? ''
+      : `, and ${count(failed)} of its ${counted(during.length, operationOf(client.workload))} failed`;
   return `In that time, ${client.name} worked on and off: it was interrupted ${count(period.interruptions)} times${failures}.`;
+}
+
+/** What the errors of a real database or web service mean, if their names do not say it. */
+const meanings = new Map([
+  ['EROFS', 'the server was read-only'],
+  ['EAGAIN', 'the server was not ready'],
+  ['ENOENT', "the server lacked lab's table"],
+  ['EACCES', 'access was denied'],
+  ['ENONAME', 'the name had no address'],
+  ['ECERT', 'the certificate was not accepted'],
+  ['ETLS', 'the TLS handshake failed'],
+]);
+
+/** Counts the failed operations. The user's own client has a sentence of its own. */
+export function failedWritesSentence({ clients, measurement }: RunRecord): string {
+  const operations = groupBy(
+    clients.filter(({ name }) => !isOwnClient(name)),
+    ({ workload }) => (measurement === undefined ? 'write' : operationOf(workload)),
+  );
+  const sentences = [...operations].flatMap(([operation, own]) => {
+    const errors = sumByName(own.map((client) => client.errors));
+    const failed = sum(Object.values(errors));
+    const names = Object.keys(errors).map((name) =>
+      operation !== 'write' && meanings.has(name) ? `${name} (${meanings.get(name) ?? ''})` : name,
+    );
+    return failed === 0 ? [] : `${counted(failed, operation)} failed with ${names.join(', ')}.`;
+  });
+  return sentences.join(' ');
 }
 
 /** Says how a web server answered before the fault; empty if that was 200, and no status was an error. */

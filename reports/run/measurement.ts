@@ -1,6 +1,11 @@
+import { outagesOf } from '../../lab/explain/outages.ts';
+import { operationOf } from '../../lab/results/clients/operations.ts';
+import { highest, shortSeconds } from '../../lab/results/figures.ts';
 import type { Measurement, SeenTakeover } from '../../lab/results/measurement.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { capitalised, listed } from '../shared/figures.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
+import { counted } from '../../lab/util/text/counted.ts';
+import { capitalised, listed, moment } from '../shared/figures.ts';
 
 /** Returns true for a measurement of a real cluster in which lab saw only the clients. */
 export const seesOnlyClients = ({ measurement }: Pick<RunRecord, 'measurement'>): boolean =>
@@ -23,6 +28,39 @@ export function takeoverSentence({ measurement, checks }: RunRecord): string {
 
 const takeoverInWords = ({ from, to }: SeenTakeover): string =>
   from === null ? `${to} took over` : `${to} took over from ${from}`;
+
+/** Returns the subject of a sentence about the stalls of some clients, e.g. `Commits`. */
+export function whatStalls({ measurement, clients }: RunRecord, names: readonly string[]): string {
+  const stalled = measurement === undefined ? [] : clients.filter(({ name }) => names.includes(name));
+  const operations = [...new Set(stalled.map(({ workload }) => operationOf(workload)))];
+  const words = operations.map((each) => (each === 'call' ? 'calls of your client' : `${each}s`));
+  return capitalised(listed(words) || 'writes');
+}
+
+/** Says, for each name and client, when the name first resolved differently during the measurement. */
+export function nameChangeSentences(record: RunRecord): string[] {
+  const beganMs = record.windows[0]?.startMs ?? 0;
+  const changes = record.events.filter(({ kind }) => kind === 'name-changed');
+  return [...groupBy(changes, ({ node, subject }) => `${node} ${subject}`).values()].map((all) => {
+    const [first, second, ...more] = all;
+    const { node, subject, text, atMs } = first;
+    if (atMs < beganMs) return `On ${node}, the addresses of ${subject} changed even before the fault.`;
+    const start = `On ${node}, ${text} ${whenInOutage(atMs, record)}`;
+    if (second === undefined) return `${start}.`;
+    const last = more.at(-1) ?? second;
+    const times = more.length === 0 ? 'then' : `after ${counted(more.length, 'more change')},`;
+    return `${start}; ${times} ${last.text} ${whenInOutage(last.atMs, record)}.`;
+  });
+}
+
+function whenInOutage(atMs: number, record: RunRecord): string {
+  // The name is looked up only a few times a second, so a client may have noticed first.
+  const around = outagesOf(record).filter(({ startMs, endMs }) => startMs <= atMs && atMs <= endMs + 500);
+  const outage = highest(around, ({ seconds }) => seconds);
+  if (outage === undefined) return `at ${moment(atMs)}`;
+  const inStallMs = Math.min(atMs, outage.endMs) - outage.startMs;
+  return `at ${moment(atMs)}, ${shortSeconds(inStallMs / 1000)} into the stall`;
+}
 
 export function notCheckedSentence({ notChecked }: Measurement): string {
   return `Not checked: ${notChecked.map(({ what, why }) => `${what} (${why})`).join('; ')}.`;

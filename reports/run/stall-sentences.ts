@@ -9,7 +9,7 @@ import type { StallPart } from '../../lab/explain/divide-stall.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { listed, moment } from '../shared/figures.ts';
-import { seesOnlyClients } from './measurement.ts';
+import { seesOnlyClients, whatStalls } from './measurement.ts';
 import { failedStallCheck, mainOutage, budgetOf } from '../../lab/explain/main-outage.ts';
 
 /**
@@ -28,8 +28,18 @@ export function stallSentences(record: RunRecord): string[] {
   if (main === undefined) {
     if (record.clients.every(({ acknowledged }) => acknowledged === 0)) return ['No write was acknowledged.'];
     if (worstOf(record.windows) === undefined) return ['No stall was measured.'];
-    return ['Writes stall for less than a second.'];
+    return [
+      `${whatStalls(
+        record,
+        record.clients.map(({ name }) => name),
+      )} stall for less than a second.`,
+    ];
   }
+  const subjectOf = (some: readonly Outage[]): string =>
+    whatStalls(
+      record,
+      some.map(({ client }) => client),
+    );
   const length = (outage: Outage): string => lengthOf(outage, record);
   const hasSteppedIn = (outage: Outage): boolean => secondsUntilRepair(record, outage) !== undefined;
   const clauses = (toList: readonly Outage[]): string =>
@@ -39,18 +49,22 @@ export function stallSentences(record: RunRecord): string[] {
       : '');
   const needsNoCause = (each: Outage): boolean => (seesOnlyClients(record) ? !each.open : each.isClean);
   if (outages.every((each) => needsNoCause(each) && !hasSteppedIn(each)) && !failedStallCheck(record))
-    return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
+    return [
+      `${subjectOf(outages)} stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`,
+    ];
   const others = outages.filter((each) => each !== main);
   const services = [...new Set(others.flatMap(({ service }) => service ?? []))];
   const toOthers = services.length === 0 ? '' : ` to ${services.join(' or ')}`;
   const keysOf = ({ causes }: Outage): string => causes.map(causeKey).join();
   const sameCause = main.causes.length > 0 && others.every((each) => keysOf(each) === keysOf(main));
   return [
-    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause(main, record)}.`,
+    `${subjectOf([main])}${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause(main, record)}.`,
     ...(main.open && !hasSteppedIn(main) ? ['They are still stalled at the end of the run.'] : []),
     ...(others.length === 0
       ? []
-      : [`Writes${toOthers} also stall for ${clauses(others)}${sameCause ? ', for the same reason' : ''}.`]),
+      : [
+          `${subjectOf(others)}${toOthers} also stall for ${clauses(others)}${sameCause ? ', for the same reason' : ''}.`,
+        ]),
   ];
 }
 
@@ -148,7 +162,6 @@ export function limitSentence(record: RunRecord): string {
 const hasCheck = ({ checks }: RunRecord, name: string): boolean => checks.some((each) => each.name === name);
 
 function limitWithoutBudget(record: RunRecord, maxStall: number | undefined): string {
-  if (record.measurement !== undefined) return 'No limit was set for a stall; --max-stall sets one.';
   const canHaveLimit = hasCheck(record, 'stall-when-owed');
   if (canHaveLimit && maxStall !== undefined)
     return `The limit for a stall is ${shortSeconds(maxStall)} (--max-stall), not counting time when no server could safely run the service.`;

@@ -1,5 +1,6 @@
 import { toleratedProblemsOf } from '../../lab/results/cluster/health.ts';
 import { unreadReplicas, whyUnchecked } from '../../lab/results/clients/missing-writes.ts';
+import { isOwnClient } from '../../lab/results/clients/own-client.ts';
 import { hasUntestedLocks, longestLockWait } from '../../lab/results/clients/lock-wait.ts';
 import {
   hasLoss,
@@ -20,16 +21,15 @@ import { happeningsOf } from '../../lab/explain/story/happenings.ts';
 import { isTrouble, topicOf, type StoryLine } from '../../lab/explain/story/story-line.ts';
 import { sum, shortSeconds } from '../../lab/results/figures.ts';
 import { listed } from '../shared/figures.ts';
-import { counted } from '../../lab/util/text/counted.ts';
-import { sumByName } from '../../lab/util/statistics.ts';
 import { loopSentences, steppedInSentence } from './repair-sentences.ts';
 import { storiesOf } from './story.ts';
 import { harmSentences, sentence, twoActiveSeconds } from './harm-sentences.ts';
-import { healthyStatusSentence, onAndOffSentence } from './client-answers.ts';
+import { failedWritesSentence, healthyStatusSentence, onAndOffSentence } from './client-answers.ts';
 import { loadSentences } from './load.ts';
+import { objectiveSentences } from './objectives.ts';
 import { provisoSentences } from './provisos.ts';
 import { limitSentence, stallSentences } from './stall-sentences.ts';
-import { takeoverSentence } from './measurement.ts';
+import { nameChangeSentences, takeoverSentence } from './measurement.ts';
 import { isOverLimit, failedStallCheck, mainOutage, stallChecks } from '../../lab/explain/main-outage.ts';
 
 type Judged = Pick<RunRecord, 'verdict' | 'broken'>;
@@ -77,14 +77,15 @@ export function verdictSentences(record: RunRecord): string[] {
     isFailed ? '' : unchecked,
     ...resultSentences(record),
     takeoverSentence(record),
+    ...nameChangeSentences(record),
     neverWroteSentence(record.clients),
-    hasFailedWrites ? '' : failedWritesSentence(record.clients),
+    hasFailedWrites ? '' : failedWritesSentence(record),
     healthyStatusSentence(record),
     unchecked === '' ? noLossSentence(record) : '',
     isFailed ? unchecked : '',
     hasUntestedLocks(record) ? 'File locks were not tested, because NFS is not the main service.' : '',
     ...toleratedProblemsOf(record.final?.health ?? []).map(sentence),
-    limitSentence(record),
+    ...(record.measurement === undefined ? [limitSentence(record)] : objectiveSentences(record)),
     ...applications.filter((each) => !soleFailures.includes(each)).map(({ message }) => sentence(message)),
   ].filter((each) => each !== '');
 }
@@ -121,6 +122,8 @@ function isStallFirst(record: RunRecord): boolean {
   const check = decidingCheck(record);
   if (check !== undefined)
     return (hasCause || (main?.unexplainedSeconds ?? 0) > 0) && outageChecks.includes(check.name);
+  // A run that passes has lost no more than its objective allows.
+  if (record.measurement !== undefined && record.verdict === 'pass') return true;
   return harmSentences(record).length === 0 || (isDataSafe(record) && (failedStallCheck(record) || hasCause));
 }
 
@@ -155,6 +158,10 @@ export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary
     ),
     ['no-acknowledged-write-lost', record.clients.some(({ acknowledged }) => acknowledged > 0)],
     ['never-two-active', twoActiveSeconds(record) > 0],
+    [
+      'loss-within-rpo',
+      record.checks.some(({ name, verdict }) => name === 'loss-within-rpo' && verdict === 'fail'),
+    ],
     ['locks-kept', record.locks?.outcome === 'lost'],
     ['failover-seen', true],
     ['clients-resume', true],
@@ -232,14 +239,9 @@ function neverWroteSentence(clients: readonly ClientResult[]): string {
   return `${listed(silent)} could not write at all.`;
 }
 
-function failedWritesSentence(clients: readonly ClientResult[]): string {
-  const errors = sumByName(clients.map((client) => client.errors));
-  const failed = sum(Object.values(errors));
-  return failed === 0 ? '' : `${counted(failed, 'write')} failed with ${Object.keys(errors).join(', ')}.`;
-}
-
 /** Says why lost writes may have gone undetected; empty if all acknowledged writes were read back. */
 function uncheckedSentence(record: RunRecord): string {
+  if (record.clients.length > 0 && record.clients.every(({ name }) => isOwnClient(name))) return '';
   if (onlyConnects(record)) return 'These clients only send requests; no data was checked.';
   const clients = record.clients.filter((client) => client.acknowledged > 0 && writesData(client, record));
   if (clients.length === 0) return '';
@@ -251,7 +253,9 @@ function uncheckedSentence(record: RunRecord): string {
   return why === undefined ? '' : `The data was not fully checked: ${why.split(': ')[0] ?? ''}.`;
 }
 
-function noLossSentence({ clients, unseenLoss, applications, measurement, locks }: RunRecord): string {
+function noLossSentence(record: RunRecord): string {
+  const { unseenLoss, applications, measurement, locks } = record;
+  const clients = record.clients.filter(({ name }) => !isOwnClient(name));
   if (hasLoss(clients) || clients.every(({ acknowledged }) => acknowledged === 0)) return '';
   // A client that lab has lost may have lost writes, too.
   if (measurement?.targets.some(({ whyLost }) => whyLost !== undefined) === true)

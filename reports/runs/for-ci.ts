@@ -1,3 +1,4 @@
+import { recoveryPointOf, recoveryTimeOf, type Attainment } from '../../lab/results/clients/objectives.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { summaryOf } from '../../lab/results/summarise.ts';
 import { csvOf, summaryColumns, type Column } from '../shared/csv.ts';
@@ -33,10 +34,21 @@ const columns: readonly Column<RunSummary>[] = [
   ['settings', ({ settings }) => namedValues(settings, ';')],
 ];
 
+/** They are empty for a run in a lab. */
+const drillColumns: readonly Column<{ time?: Attainment; point?: Attainment }>[] = [
+  ['recovery_time_seconds', ({ time }) => time?.figure?.seconds ?? null],
+  ['rto_seconds', ({ time }) => time?.objectiveSeconds ?? null],
+  ['recovery_point_seconds', ({ point }) => point?.figure?.seconds ?? null],
+  ['rpo_seconds', ({ point }) => point?.objectiveSeconds ?? null],
+];
+
 /** Renders a row for each run (RFC 4180). */
 export function renderRunsCsv(runs: readonly ListedRun[]): string {
-  const summaries = runs.map(({ record }) => summaryOf(record, null));
-  return csvOf(columns, summaries);
+  const rows = runs.map(({ record }) => ({
+    ...summaryOf(record, null),
+    ...(record.measurement && { time: recoveryTimeOf(record), point: recoveryPointOf(record) }),
+  }));
+  return csvOf<(typeof rows)[number]>([...columns, ...drillColumns], rows);
 }
 
 /** Renders runs as JUnit XML, with a suite for each stack and a test case for each run. */

@@ -24,7 +24,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     failsIf: 'a write is [lost or damaged](measurement.md#loss)',
     unknownIf:
       'no write was acknowledged, no other machine read the writes back, or a client or replica could not be read',
-    judges: 'every run in which clients write',
+    judges: 'every run in which clients write, except with `--rpo`',
   },
   'never-two-active': {
     question: 'Was only one server active at a time?',
@@ -179,6 +179,13 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     question: 'Did anything happen while a real cluster was measured?',
     unknownIf: 'no client was interrupted, and no takeover was seen',
     judges: measurements,
+  },
+  'loss-within-rpo': {
+    question: 'Did a real cluster lose no more than its recovery point objective allows?',
+    failsIf:
+      'the [recovery point](real-cluster-reference.md#recovery-time-and-recovery-point) exceeds `--rpo`, or a write is damaged',
+    unknownIf: 'not all writes were read back, or the loss includes the first write',
+    judges: `${measurements} with \`--rpo\``,
   },
   'clients-resume': {
     question: 'Did the clients of a real cluster work again at the end?',

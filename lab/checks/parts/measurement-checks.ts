@@ -4,6 +4,7 @@ import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { clientsFollowed } from '../clients-followed.ts';
 import { clientsResume } from '../clients-resume.ts';
 import { failoverSeen } from '../failover-seen.ts';
+import { lossWithinRpo } from '../loss-within-rpo.ts';
 import { measurementSound } from '../measurement-sound.ts';
 import { neverTwoActive } from '../never-two-active.ts';
 import { stallWithinBudget } from '../stall-within-budget.ts';
@@ -13,6 +14,7 @@ export function measurementChecks(record: RunRecord): Check[] {
   return [
     failoverSeen,
     ...(maxStallIn(record) === undefined ? [] : [stallWithinBudget]),
+    ...(record.measurement?.rpoSeconds === undefined ? [] : [lossWithinRpo]),
     clientsResume,
     // A server that lab cannot reach may be active unseen, so this check could never pass.
     ...(overlapsOf(record.tenures).length > 0 ? [neverTwoActive] : []),

@@ -12,25 +12,32 @@ import { exitCodeOf } from '../results/print-run.ts';
 
 export const examples: Examples = [
   ['lab measure /mnt/share', 'on a client; cause the failover, then press Enter'],
-  ['lab measure web1:/srv web2:/srv --max-stall 30', 'two clients, which also test a file lock'],
+  ['lab measure web1:/srv web2:/srv --rto 30', 'two clients, which also test a file lock'],
   ['lab measure web1:/srv --server nfs1 --server nfs2', 'also say who took over, and why it took so long'],
   ['lab measure web1:/srv -- ssh nfs1 reboot -f', 'lab runs your command, and ends by itself'],
-  ['lab measure tcp://192.0.2.100:443 --for 10m', 'only connect'],
+  ['lab measure postgres://app@db/app --rto 30 --rpo 5', 'commit rows, and count the lost ones'],
+  ['lab measure https://example.org/health --for 10m', 'only send requests'],
+  ["lab measure --client './order.sh'", 'measure your own client'],
   ["lab measure /mnt/share --name 'Yearly drill'", 'give the report a title'],
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
-      'Measure what the clients of a real cluster see while you break it. lab writes only into new folders of its own, and removes them.',
+      'Measure what the clients of a real cluster see while you break it. lab writes only into new folders and tables of its own, and removes them.',
     )
-    .usage('<target...> [options] [-- <command that causes the fault>]')
-    .argument('<target...>', 'a mounted folder as /path or host:/path, or [host:]tcp://address:port')
+    .usage('[target...] [options] [-- <command that causes the fault>]')
+    .argument(
+      '[target...]',
+      'a mounted folder, or a postgres, mysql, https, http or tcp URL; host: in front names a client',
+    )
     .option('--server <host>', 'follow the journal of this server; repeatable', collect)
     .option('--sudo', 'read the servers with sudo, which must not ask for a password')
-    .option('--max-stall <seconds>', 'longest stall that passes (default: no limit)')
+    .option('--rto <time>', 'recovery time objective: the longest stall that passes (default: no limit)')
+    .option('--max-stall <seconds>', 'another name for --rto')
+    .option('--rpo <time>', 'recovery point objective: seconds of writes that may be lost (default: none)')
     .option('--for <duration>', 'end after this time, e.g. 90s or 10m')
-    .option('--client <command>', 'also repeat this command on the clients')
+    .option('--client <command>', 'repeat this command on the clients; it needs no target')
     .option('--set <name=value>', 'change probe.intervalMs, or a setting of --client; repeatable', collect)
     .option('--note <text>', 'a remark for the report')
     .option('--offline-limit <duration>', 'how long a client goes on without a connection to lab', '10m')

@@ -3,18 +3,19 @@ import { resolve } from 'node:path';
 import { writeIntervalSetting } from '../../../provisioners/parts/cluster/cluster-settings.ts';
 import { findProgram } from '../../machines/host/programs.ts';
 import { shownCommand } from '../../real-cluster/command/shown-command.ts';
+import { isDataTarget, type Target } from '../../real-cluster/kinds/target.ts';
 import { commandSettings, type MeasureRequest } from '../../real-cluster/request.ts';
 import { parseMachines } from '../../real-cluster/targets.ts';
 import { longestMeasurementMs } from '../../real-cluster/when-to-end.ts';
 import type { Settings } from '../../stack.ts';
 import { applicationSettings, unusedSettingMessages } from '../../stack/application-settings.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { durationSeconds, formatDuration } from '../../util/time/duration.ts';
-import { assignments, choiceOf, clientAndLoadSettings, maxStallOf } from '../options.ts';
+import { durationMs, durationSeconds, formatDuration } from '../../util/time/duration.ts';
+import { assignments, choiceOf, clientAndLoadSettings, parseSecondsToMs } from '../options.ts';
 import type { CliContext } from '../program.ts';
 
 type Texts = Partial<
-  Record<'maxStall' | 'for' | 'client' | 'name' | 'note' | 'sshConfig', string | undefined>
+  Record<'maxStall' | 'rto' | 'rpo' | 'for' | 'client' | 'name' | 'note' | 'sshConfig', string | undefined>
 >;
 
 export interface MeasureOptions extends Texts {
@@ -32,12 +33,19 @@ export function measureRequest(
 ): MeasureRequest {
   const command = argv.includes('--') ? argv.slice(argv.indexOf('--') + 1) : [];
   const targetTexts = operands.slice(0, operands.length - command.length);
-  if (targetTexts.length === 0)
+  const hasOwnClient = 'client.command' in givenSettings(options);
+  if (targetTexts.length === 0 && !hasOwnClient)
     throw new UsageError(
       'no target given',
       "name it before '--', e.g. 'lab measure web1:/mnt/share -- <command>'",
     );
   const machines = parseMachines(targetTexts, options.server ?? [], { cwd, platform: process.platform });
+  const bare = machines.targets.find(({ kind }) => kind === 'own-client');
+  if (bare !== undefined && !hasOwnClient)
+    throw new UsageError(
+      `${inQuotes(`${bare.destination ?? ''}:`)} names a client, but nothing to measure`,
+      'add a path or a URL after the colon, or add --client <command>',
+    );
   if (options.sudo === true && machines.servers.length === 0)
     throw new UsageError(
       '--sudo has no effect without --server',
@@ -47,14 +55,36 @@ export function measureRequest(
   return {
     ...machines,
     access: { cwd, env, sudo: options.sudo === true, sshConfig: sshConfigOf(options.sshConfig, cwd) },
-    settings: settingsOf(options),
+    settings: settingsOf({ ...defaultsFor(machines.targets), ...givenSettings(options) }),
     command,
     forMs: options.for === undefined ? undefined : 1000 * secondsOf('--for', options.for, 1),
-    maxStallSeconds: maxStallOf(options.maxStall),
+    maxStallSeconds: rtoOf(options),
+    rpoSeconds: rpoOf(options.rpo, machines.targets),
     offlineSeconds: secondsOf('--offline-limit', options.offlineLimit, shortestOfflineSeconds),
     name: limitedText('--name', options.name, 100),
     note: limitedText('--note', options.note, 2000),
   };
+}
+
+function rtoOf({ rto, maxStall }: MeasureOptions): number | undefined {
+  if (rto === undefined) return maxStall === undefined ? undefined : objectiveOf('--max-stall', maxStall);
+  if (maxStall === undefined) return objectiveOf('--rto', rto);
+  throw new UsageError('--rto is another name for --max-stall', 'give only one of them');
+}
+
+function rpoOf(text: string | undefined, targets: readonly Target[]): number | undefined {
+  if (text === undefined) return undefined;
+  if (targets.some(isDataTarget)) return /^0+s?$/.test(text) ? 0 : objectiveOf('--rpo', text);
+  throw new UsageError(
+    '--rpo needs a target that writes data',
+    'add a folder, or a postgres:// or mysql:// URL; lab cannot count what other clients lose',
+  );
+}
+
+/** Parses a number of seconds, or a time with units, such as `30s` or `1h30m`. */
+function objectiveOf(option: string, text: string): number {
+  const seconds = /^(?:\d+(?:\.\d+)?(?:ms|[hms]))+$/.test(text) ? String(durationMs(text) / 1000) : text;
+  return parseSecondsToMs(option, seconds) / 1000;
 }
 
 /** A keeper hears from lab once a second, and a busy machine may be late. */
@@ -107,8 +137,22 @@ const knownSettings = [
   ...applicationSettings.filter(({ name }) => !labOnly.includes(name)),
 ];
 
-function settingsOf({ set = [], client }: MeasureOptions): Settings {
-  const given = { ...assignments(set), ...clientAndLoadSettings({ client }) };
+function givenSettings({ set = [], client }: MeasureOptions): Record<string, string> {
+  return { ...assignments(set), ...clientAndLoadSettings({ client }) };
+}
+
+function defaultsFor(targets: readonly Target[]): Record<string, string> {
+  const hasTls = targets.some((target) => target.kind === 'address' && target.protocol === 'https');
+  const isOnlyOwnClient = targets.every(({ kind }) => kind === 'own-client');
+  return {
+    // A request starts curl, and needs several round trips.
+    ...(hasTls && { 'probe.intervalMs': '250' }),
+    // Its failed calls are the outage that is measured.
+    ...(isOnlyOwnClient && { 'client.mayFail': 'on' }),
+  };
+}
+
+function settingsOf(given: Record<string, string>): Settings {
   const names = knownSettings.map(({ name }) => name);
   for (const name of Object.keys(given)) choiceOf(names, name, 'lab measure has no setting');
   const values = knownSettings.flatMap(({ name, schema, defaults, isOptional }) => {

@@ -105,8 +105,8 @@ function statusPrinter(progress: CommandProgress): Operator['show'] {
   };
 }
 
-function stateInWords({ state, blockedMs, acknowledged, onlyConnects }: ClientStatus): string {
-  if (state === 'working') return `working, ${counted(acknowledged, onlyConnects ? 'connection' : 'write')}`;
+function stateInWords({ state, blockedMs, acknowledged, operation }: ClientStatus): string {
+  if (state === 'working') return `working, ${counted(acknowledged, operation)}`;
   if (state === 'blocked') return `BLOCKED for ${inSeconds(blockedMs)}`;
   return state === 'lost' ? 'lost' : 'no connection; its writer goes on';
 }

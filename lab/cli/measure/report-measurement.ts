@@ -71,7 +71,7 @@ async function saveElsewhere(
   { record, files }: { record: RunRecord; files: Map<string, string> },
 ): Promise<string> {
   try {
-    const measured = { clients: clients.map(({ client }) => client), servers: request.servers };
+    const measured = { clients, servers: request.servers };
     const folder = await makePrivateFolder(context, options, measured);
     const { directory } = await openStore(folder).keep(record, { files });
     await tryWritePage(context, record, directory);

@@ -1,6 +1,12 @@
 import type { ExecOptions, ExecResult, Machine } from '../../machines/machine.ts';
-import { CommandError, InfrastructureError, InterruptedError, TimeoutError } from '../../util/errors.ts';
-import { commandInBrief } from '../../util/programs/guest-program.ts';
+import {
+  CommandError,
+  HostError,
+  InfrastructureError,
+  InterruptedError,
+  TimeoutError,
+} from '../../util/errors.ts';
+import { commandInBrief, guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
 import type { Keeper } from './keeper.ts';
 
 /**
@@ -16,6 +22,25 @@ export function clientMachine(name: string, keeper: Keeper): ClientMachine {
     stream: (command, onLine) => Promise.resolve(keeper.start(command, { onLine })),
     exec: (command, options = {}) => runToEnd(name, keeper, command, options),
   };
+}
+
+/** The time limit of each command that prepares a client. */
+export const preparationMs = 30_000;
+
+/** Returns the shell command that runs a Perl program of this folder. */
+export const clientScript = (file: string, ...args: (string | number)[]): string =>
+  `exec ${perlCommand(guestProgram(new URL(file, import.meta.url)), ...args)}`;
+
+/** Returns the first of some programs that a client has. @throws HostError if it has none */
+export async function programOn(
+  { machine, where }: { machine: ClientMachine; where: string },
+  names: readonly string[],
+  packages: string,
+  signal: AbortSignal,
+): Promise<string> {
+  const options = { timeoutMs: preparationMs, signal, allowFailure: true };
+  for (const name of names) if ((await machine.exec(`command -v ${name}`, options)).status === 0) return name;
+  throw new HostError(`${where} has no program ${names.join(' or ')}`, `install it there: ${packages}`);
 }
 
 /** The keeper enforces the time limit, so a broken connection does not use it up. */

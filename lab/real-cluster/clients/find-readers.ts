@@ -1,5 +1,5 @@
 import { shellQuote } from '../../util/programs/shell-quote.ts';
-import { pathOn, type WritingClient } from './prepare-client.ts';
+import { pathOn, type WritingClient } from './client.ts';
 
 const timeoutMs = 30_000;
 

@@ -1,5 +1,5 @@
 import { localLockOption } from '../../run/writers/nfs-lock.ts';
-import type { WritingClient } from './prepare-client.ts';
+import type { WritingClient } from './client.ts';
 
 export type LockPair = { holder: WritingClient; contender: WritingClient } | { whyNot: string };
 

@@ -2,16 +2,26 @@ import { clientReader } from '../../results/clients/missing-writes.ts';
 import type { ReadBackResult } from '../../stack.ts';
 import { InterruptedError, LabError, TimeoutError } from '../../util/errors.ts';
 import { printable } from '../../util/text/printable.ts';
-import { clientScript, pathOn, type WritingClient } from './prepare-client.ts';
-
-export const recordsFile = 'records';
+import { clientScript } from './client-machine.ts';
+import { pathOn, recordsFile, type WritingClient } from './client.ts';
 
 /** A read may have to wait for the grace period of an NFS server, which is 90 s by default. */
 const timeoutMs = 120_000;
 /** The same, if the clients were still blocked when their writers stopped. */
 const timeoutWhileBlockedMs = 10_000;
 
-type ReadBacks = Required<Pick<ReadBackResult, 'texts' | 'unread'>>;
+export const readLimitMs = (isBlocked: boolean): number => (isBlocked ? timeoutWhileBlockedMs : timeoutMs);
+
+export type ReadBacks = Required<Pick<ReadBackResult, 'texts' | 'unread'>>;
+
+export function whyUnread(error: LabError, limitMs: number): string {
+  if (error instanceof InterruptedError) return 'that was skipped with Ctrl-C';
+  return error instanceof TimeoutError ? `no answer within ${limitMs / 1000} s` : error.message;
+}
+
+export function joinReadBacks(results: readonly ReadBacks[]): ReadBacks {
+  return { texts: results.flatMap(({ texts }) => texts), unread: results.flatMap(({ unread }) => unread) };
+}
 
 /**
  * Reads each client's records back: from another client that sees them, or else from the client itself.
@@ -23,7 +33,7 @@ export async function readBack(
   signal: AbortSignal,
 ): Promise<ReadBacks> {
   const isFollowed = ({ keeper }: WritingClient): boolean => keeper.whyLost === undefined;
-  const options = { timeoutMs: isBlocked ? timeoutWhileBlockedMs : timeoutMs, signal, allowFailure: true };
+  const options = { timeoutMs: readLimitMs(isBlocked), signal, allowFailure: true };
   const read = async (owner: WritingClient, reader: WritingClient): Promise<ReadBacks> => {
     const failure = (why: string): ReadBacks => ({
       texts: [],
@@ -38,10 +48,7 @@ export async function readBack(
       return { texts: [{ client: owner.name, reader: readerName(reader, owner), text: stdout }], unread: [] };
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      if (error instanceof InterruptedError) return failure('that was skipped with Ctrl-C');
-      return failure(
-        error instanceof TimeoutError ? `no answer within ${options.timeoutMs / 1000} s` : error.message,
-      );
+      return failure(whyUnread(error, options.timeoutMs));
     }
   };
   const results = await Promise.all(
@@ -49,7 +56,7 @@ export async function readBack(
       .filter(([owner]) => isFollowed(owner))
       .map(([owner, others]) => read(owner, others.find(isFollowed) ?? owner)),
   );
-  return { texts: results.flatMap(({ texts }) => texts), unread: results.flatMap(({ unread }) => unread) };
+  return joinReadBacks(results);
 }
 
 /**

@@ -1,25 +1,27 @@
-import { posix } from 'node:path';
 import { LabError, ignoring } from '../../util/errors.ts';
 import { hexToken } from '../../util/ids/lab-token.ts';
+import { formatDuration } from '../../util/time/duration.ts';
 import { hostClock } from '../../util/time/lab-clock.ts';
 import type { Access } from '../access/channel.ts';
-import type { Target } from '../targets.ts';
+import { folderCreation } from '../kinds/folder.ts';
+import type { Target } from '../kinds/target.ts';
+import { clientMachine } from './client-machine.ts';
+import type { Client, Creation } from './client.ts';
 import { startKeeper, type Keeper } from './keeper.ts';
-import { clientScript, prepareClient, type Client } from './prepare-client.ts';
-import { formatDuration } from '../../util/time/duration.ts';
+import { prepareClient } from './prepare-client.ts';
 
-/** lab's stay on a client, from the first connection to the removal of its folders. */
+/** lab's stay on a client, from the first connection to the removal of what it has created. */
 export interface Visit {
   keeper: Keeper;
   /** The name of the folder that the client may create below its target. */
   folderName: string;
-  /** Shows that the client can use its target, and creates the folder. @throws HostError if it cannot */
+  /** Shows that the client can use its target, and creates the folder or table. @throws HostError */
   prepare(signal: AbortSignal): Promise<Client>;
   /** Ends everything that lab has started there. Returns a sentence for each thing that may be left. */
   leave(): Promise<string[]>;
 }
 
-/** How long the removal of a folder may take. It hangs as long as the storage is down. */
+/** How long the removal of a folder or table may take. It hangs as long as the storage is down. */
 const cleanupSeconds = 20;
 /** The keeper needs up to this much longer to end its jobs, and to say so. */
 const marginSeconds = 20;
@@ -33,38 +35,38 @@ export async function visitClient(
 ): Promise<Visit> {
   const keeper = await startKeeper(access, target.destination, offlineSeconds, signal);
   const folderName = `lab-measure-${hexToken('folder', 8)}`;
-  const path = target.kind === 'folder' ? posix.join(target.path, folderName) : undefined;
-  const removeOwnFolder = (parentIdentity: string): (() => Folder[]) =>
-    removeAtEnd(keeper, path === undefined ? [] : [{ path, parentIdentity }]);
-  // The keeper learns of the folder before it exists, so that it is removed whenever lab dies.
-  let remaining = removeOwnFolder('');
   const where = target.destination ?? 'this machine';
+  let remaining = (): Creation[] => [];
 
-  const leaveFolders = async (): Promise<string[]> => {
-    const notRemoved = ({ path }: Folder): string =>
-      `lab could not remove the folder ${path} on ${where}; please do that.`;
+  const removeCreations = async (): Promise<string[]> => {
+    const notRemoved = ({ title }: Creation): string => `lab could not remove ${title}; please do that.`;
     if (await endInTime(keeper)) return remaining().map(notRemoved);
-    const folders = [privateFolderOf(keeper), ...remaining()];
-    const left = await removeOnNewVisit(access, target, folders);
+    const creations = [folderCreation(keeper.folder, where), ...remaining()];
+    const left = await removeOnNewVisit(access, target, creations);
     if (left !== undefined) return left.map(notRemoved);
-    const paths = folders.map((each) => each.path).join(' and ');
+    const titles = creations.map(({ title }) => title).join(' and ');
     if (keeper.isOutOfSpace)
-      return [`lab could not confirm that it has removed ${paths} on ${where}; please check that.`];
+      return [`lab could not confirm that it has removed ${titles}; please check that.`];
     return [
       `lab could not reach ${where} to clean up. Its writer and any command of yours may run there for up to ${formatDuration(offlineSeconds)}.`,
-      `If they end by themselves, they remove ${paths} on ${where}; please check that.`,
+      `If they end by themselves, they remove ${titles}; please check that.`,
     ];
+  };
+  const site = {
+    keeper,
+    machine: clientMachine(target.client, keeper),
+    where,
+    folderName,
+    removeAtEnd: (creation: Creation) => {
+      remaining = removeAtEnd(keeper, [creation]);
+    },
   };
   return {
     keeper,
     folderName,
-    prepare: async (signal) => {
-      const client = await prepareClient(target, keeper, folderName, signal);
-      remaining = removeOwnFolder(client.folder?.parentIdentity ?? '');
-      return client;
-    },
+    prepare: (signal) => prepareClient(target, site, signal),
     leave: async () => [
-      ...(await leaveFolders()),
+      ...(await removeCreations()),
       ...keeper.stuckPids.map(
         (pid) =>
           `The process ${pid} on ${where} was blocked in the kernel. It ends when the storage answers.`,
@@ -73,23 +75,12 @@ export async function visitClient(
   };
 }
 
-interface Folder {
-  path: string;
-  /** The device and inode of its parent; empty if they are not known. */
-  parentIdentity: string;
-}
-
-const privateFolderOf = ({ folder }: Keeper): Folder => ({ path: folder, parentIdentity: '' });
-
-/** Returns a function that lists the folders whose removal the keeper has not confirmed. */
-function removeAtEnd(keeper: Keeper, folders: readonly Folder[]): () => Folder[] {
+/** Returns a function that lists the things whose removal the keeper has not confirmed. */
+function removeAtEnd(keeper: Keeper, creations: readonly Creation[]): () => Creation[] {
   const confirmations: string[] = [];
-  const args = folders.flatMap(({ path, parentIdentity }) => [path, parentIdentity]);
-  if (folders.length > 0)
-    keeper.atEnd(clientScript('remove-folders.pl', ...args), {
-      onLine: (line) => void confirmations.push(line),
-    });
-  return () => folders.filter((_, n) => !confirmations.includes(`removed ${n}`));
+  const commands = creations.map(({ removal }, n) => `(${removal}) && echo removed ${n}`);
+  keeper.atEnd(commands.join('\n'), { onLine: (line) => void confirmations.push(line) });
+  return () => creations.filter((_, n) => !confirmations.includes(`removed ${n}`));
 }
 
 async function endInTime(keeper: Keeper): Promise<boolean> {
@@ -100,19 +91,21 @@ async function endInTime(keeper: Keeper): Promise<boolean> {
 }
 
 /**
- * Cleans up after a keeper that is gone, e.g. because its client has rebooted. Returns the folders that are
- * left; undefined if the client cannot be reached.
+ * Cleans up after a keeper that is gone, e.g. because its client has rebooted. Returns what is left;
+ * undefined if the client cannot be reached.
  */
 async function removeOnNewVisit(
   access: Access,
   { destination }: Target,
-  folders: Folder[],
-): Promise<Folder[] | undefined> {
+  creations: Creation[],
+): Promise<Creation[] | undefined> {
   const signal = AbortSignal.timeout(1000 * marginSeconds);
   const keeper = await startKeeper(access, destination, cleanupSeconds, signal).catch(ignoring(LabError));
   if (keeper === null) return undefined;
-  const remaining = removeAtEnd(keeper, folders);
+  const remaining = removeAtEnd(keeper, creations);
   const hasEnded = await endInTime(keeper);
   if (keeper.isOutOfSpace) return undefined;
-  return hasEnded ? remaining() : [...remaining(), privateFolderOf(keeper)];
+  return hasEnded
+    ? remaining()
+    : [...remaining(), folderCreation(keeper.folder, destination ?? 'this machine')];
 }

@@ -1,43 +1,44 @@
 import type { RunningWriter } from '../../probe.ts';
 import { newRecovery, noteOperation, type Recovery } from '../../results/clients/recovery.ts';
 import type { Journal } from '../../run/observe/journal.ts';
-import { runApplications, type Applications } from '../../run/writers/applications.ts';
-import type { RepeatedCommand } from '../../run/writers/caller.ts';
-import { clientProgram, hostHeaderOf } from '../../run/writers/client-program.ts';
 import { watchLock, type LockWatch } from '../../run/writers/lock-watch.ts';
-import { allocatedSectors } from '../../run/writers/start-writer.ts';
-import { parseSample, startWriterProgram, type WriterProgram } from '../../run/writers/writer.ts';
+import { parseSample, startWriterProgram } from '../../run/writers/writer.ts';
 import type { Settings } from '../../stack.ts';
-import { applicationDefaults } from '../../stack/application-settings.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
-import { requestTimeoutMs } from '../targets.ts';
 import { longestMeasurementMs } from '../when-to-end.ts';
-import { isNfs, workloadOn } from './mounts.ts';
-import { clientScript, isWriting, pathOn, type Client, type WritingClient } from './prepare-client.ts';
-import { recordsFile } from './read-back.ts';
+import { clientScript } from './client-machine.ts';
+import { pathOn, type Client, type WritingClient } from './client.ts';
+import { isNfs } from './mounts.ts';
 
 /** The keeper ends the programs. This limit only has to be longer than any measurement. */
-const lifetimeSeconds = (2 * longestMeasurementMs) / 1000;
-/** These answers of a web server show how it answers when healthy. A measurement begins only after them. */
-const firstAnswers = 20;
+export const lifetimeSeconds = (2 * longestMeasurementMs) / 1000;
 
 export const intervalMsOf = (settings: Settings): number => Number(settings['probe.intervalMs']);
 
 /** A writer that also shows whether its client has recovered. Those times are on the client's clock. */
 export type FollowedWriter = RunningWriter & { recovery: Recovery };
 
+/** A client with its running writer, or with the user's own command. */
+export interface WorkingClient {
+  /** Its name in the record. */
+  name: string;
+  client: Client;
+  writer: FollowedWriter;
+}
+
 export async function startWriterOn(
   client: Client,
   settings: Settings,
   runStartMs: number,
 ): Promise<FollowedWriter> {
+  if (client.program === undefined) throw new RangeError(`${client.name} has no writer`);
   const intervalMs = intervalMsOf(settings);
   const recovery = newRecovery(intervalMs);
   const onLine = (line: string): void => {
     const sample = parseSample(line);
     if (sample !== undefined) noteOperation(recovery, sample);
   };
-  const program = { ...programOf(client), intervalMs, lifetimeSeconds, onLine };
+  const program = { ...client.program, intervalMs, lifetimeSeconds, onLine };
   const writer = await startWriterProgram(
     { machine: () => client.machine },
     client.name,
@@ -45,32 +46,6 @@ export async function startWriterOn(
     runStartMs,
   );
   return Object.assign(writer, { recovery });
-}
-
-function programOf(client: Client): Omit<WriterProgram, 'intervalMs'> {
-  const { target, serviceAddress = '' } = client;
-  if (isWriting(client)) {
-    const { mount, isDirect } = client.folder;
-    return {
-      program: clientProgram('file-writer', { isDirect, skipsMissed: true }),
-      path: pathOn(client, client, recordsFile),
-      extraArguments: [workloadOn(mount) === 'block-append' ? allocatedSectors : 0],
-    };
-  }
-  if (target.kind !== 'address') throw new RangeError(`${client.name} has no folder`);
-  const { protocol, host, port } = target;
-  return {
-    program: clientProgram('connection-probe', { skipsMissed: true }),
-    path: '',
-    extraArguments: [
-      protocol,
-      serviceAddress,
-      port,
-      requestTimeoutMs,
-      hostHeaderOf(host, port),
-      firstAnswers,
-    ],
-  };
 }
 
 /** Starts the lock test, on a file in the folder of the holder. */
@@ -88,49 +63,6 @@ export async function startLockTest(
     { machine: contender.machine, path: pathOn(contender, holder, 'lock') },
     at,
   );
-}
-
-/** Runs the user's own command on every client, if there is one. */
-export function ownClientOn(
-  clients: readonly Client[],
-  settings: Settings,
-  runStartMs: number,
-): Applications {
-  const clientNamed = (name: string): Client => {
-    const client = clients.find((each) => each.name === name);
-    if (client === undefined) throw new RangeError(`there is no client ${name}`);
-    return client;
-  };
-  const succeededFile = (name: string): string => `${clientNamed(name).keeper.folder}/succeeded`;
-  const place = {
-    machine: (name: string) => clientNamed(name).machine,
-    jobs: 'client.command' in settings ? clients.map((client) => ownJobOf(client, settings)) : [],
-    install: () => Promise.resolve(),
-    prepareVerification: async (name: string, succeeded: string, signal: AbortSignal) => {
-      const file = succeededFile(name);
-      await clientNamed(name).machine.exec(`cat >${shellQuote(file)}`, { input: succeeded, signal });
-      return file;
-    },
-  };
-  return runApplications(place, settings, runStartMs);
-}
-
-function ownJobOf(client: Client, settings: Settings): RepeatedCommand {
-  const { name, target, serviceAddress, keeper } = client;
-  return {
-    kind: 'own',
-    client: name,
-    command: String(settings['client.command']),
-    intervalMs: Number(settings['client.intervalMs'] ?? applicationDefaults.intervalMs),
-    folder: keeper.workingFolder,
-    lifetimeSeconds,
-    environment: {
-      LAB_CLIENT: name,
-      ...(serviceAddress !== undefined && { LAB_ADDRESS: serviceAddress }),
-      ...(target.kind === 'address' && { LAB_PORT: target.port }),
-      ...(isWriting(client) && { LAB_DIRECTORY: pathOn(client, client) }),
-    },
-  };
 }
 
 /** The program looks this often, so a connection may have been made this much later than its event says. */

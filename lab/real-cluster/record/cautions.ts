@@ -1,10 +1,11 @@
+import { isIPv6 } from 'node:net';
 import type { Inspection } from '../../results/cluster/inspection.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Measurement, SeenTakeover } from '../../results/measurement.ts';
 import { counted } from '../../util/text/counted.ts';
 import { lockPairOf } from '../clients/lock-pair.ts';
 import { isNfs, isOnNetwork, softOptionOf } from '../clients/mounts.ts';
-import { isWriting, type Client, type WritingClient } from '../clients/prepare-client.ts';
+import { isWriting, type Client, type WritingClient } from '../clients/client.ts';
 import { outputCautions } from '../command/output-cautions.ts';
 import type { FollowedServer } from '../servers/follow-server.ts';
 import type { Observations } from './observations.ts';
@@ -37,7 +38,9 @@ function cautionsOfClient({ target: { text }, folder: { mount, isDirect } }: Wri
 export function cautionsOf(seen: Observations, events: readonly TimelineEvent[]): string[] {
   const { servers, log, inspections } = seen.servers;
   return [
-    ...mountCautions(seen.clients.map(({ client }) => client)),
+    ...mountCautions(seen.clients),
+    ...unsteadyCautions(seen),
+    ...seen.clients.flatMap((client) => standbyCautions(client, seen)),
     ...outputCautions(seen.command, seen.clientOutputFile),
     ...servers.flatMap((server) => serverCautions(server, events)),
     ...unknownServerCautions(servers, events),
@@ -46,6 +49,21 @@ export function cautionsOf(seen: Observations, events: readonly TimelineEvent[])
       ? [`The servers logged too much: ${counted(log.dropped, 'line')} could not be kept.`]
       : []),
   ];
+}
+
+function unsteadyCautions({ calls, callers }: Observations): string[] {
+  return calls
+    .filter(({ client }) => callers.every((each) => each.client.name !== client))
+    .map(
+      ({ client }) =>
+        `Your client failed on ${client} even before the fault, so it has no row among the clients.`,
+    );
+}
+
+function standbyCautions({ name, target }: Client, { data }: Observations): string[] {
+  const lastError = data.find(({ client }) => client === name)?.samples.at(-1)?.error;
+  const advice = target.kind === 'database' && lastError === 'EROFS' ? target.findingPrimary : undefined;
+  return advice === undefined ? [] : [`${name} only reached a standby at the end; ${advice}.`];
 }
 
 /** Says where more than one server may have been active. */
@@ -126,13 +144,17 @@ export function notCheckedOf({ readers, servers, clients }: Observations): Measu
   const hasServers = servers.servers.length > 0;
   const pair = lockPairOf(readers);
   const connecting = clients
-    .filter(({ client }) => !isWriting(client))
-    .map(({ client }) => client.target.text);
+    .filter(({ target }) => target.kind === 'address')
+    .map(({ target }) => target.text);
+  const unfollowed = clients.filter(({ address = '' }) => isIPv6(address)).map(({ address }) => address);
   return [
     ...(connecting.length > 0
       ? [{ what: `data at ${connecting.join(', ')}`, why: 'lab only connected' }]
       : []),
     ...(readers.size > 0 && 'whyNot' in pair ? [{ what: 'file locks', why: pair.whyNot }] : []),
+    ...(hasServers && unfollowed.length > 0
+      ? [{ what: `who held ${[...new Set(unfollowed)].join(', ')}`, why: 'lab follows only IPv4 on servers' }]
+      : []),
     ...(hasServers ? [] : [{ what: 'who took over, and why it took so long', why: 'that needs --server' }]),
     {
       what: 'the replicas, and whether two servers were active unseen',

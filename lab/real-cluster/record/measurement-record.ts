@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { WriterData } from '../../probe.ts';
 import type { ClusterFacts, ServiceFacts } from '../../results/cluster/cluster-facts.ts';
+import { isOwnClient, ownClientWorkload } from '../../results/clients/own-client.ts';
 import { notableLines } from '../../software/run-logs.ts';
 import type { Period, TimelineEvent } from '../../results/events/timeline.ts';
 import { measurementScenario, type Measurement, type SeenTakeover } from '../../results/measurement.ts';
@@ -11,8 +12,7 @@ import type { Settings } from '../../stack.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { idTime } from '../../util/ids/id-time.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
-import { isNfs, settingsOfMount, workloadOn } from '../clients/mounts.ts';
-import type { Client } from '../clients/prepare-client.ts';
+import { isNfs, settingsOfMount } from '../clients/mounts.ts';
 import { commandHider } from '../command/commands-in-logs.ts';
 import { shownCommand } from '../command/shown-command.ts';
 import { commandSettings, type MeasureRequest } from '../request.ts';
@@ -33,7 +33,10 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
   const durationMs = round(journal.nowMs());
   const reported = [
     ...journal.events,
-    ...writerEvents(data, null),
+    ...writerEvents(
+      data.filter(({ client }) => !isOwnClient(client)),
+      null,
+    ),
     ...lockEvents(locks),
     ...unreadEvents(seen),
   ]
@@ -78,7 +81,7 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
 /** Returns the fields that name the run, and those that only a lab has. */
 function identityOf({ request, journal, clients }: Observations) {
   const { name, targets } = request;
-  const [first] = clients.map(({ client }) => client);
+  const [first] = clients;
   const stack = name ?? first?.folder?.mount.source ?? first?.target.text ?? '';
   const slug = (name ?? '')
     .toLowerCase()
@@ -128,20 +131,14 @@ function lostSentence({ lost }: Observations): string {
   return [...lost].map(([client, why]) => `lab lost ${client}: ${why}`).join('; ');
 }
 
-const workloadOf = ({ folder }: Client): string =>
-  folder === undefined ? 'connect' : workloadOn(folder.mount);
-
 function clientResultOf(writer: WriterData, seen: Observations, windows: readonly Window[]): ClientResult {
-  const client = seen.clients.find((each) => each.client.name === writer.client)?.client;
-  return {
-    ...clientResult(writer, seen.readBacks, windows),
-    ...(client && { workload: workloadOf(client) }),
-  };
+  const workload = seen.clients.find(({ name }) => name === writer.client)?.workload ?? ownClientWorkload;
+  return { ...clientResult(writer, seen.readBacks, windows), workload };
 }
 
 /** Returns the user's settings, and those of the cluster that lab could read. */
 function settingsOf({ request, clients, servers }: Observations): RunRecord['settings'] {
-  const ofMounts = clients.flatMap(({ client: { folder } }) =>
+  const ofMounts = clients.flatMap(({ folder }) =>
     folder ? Object.entries(settingsOfMount(folder.mount)) : [],
   );
   const common = ofMounts.filter(([name, value]) =>
@@ -164,7 +161,7 @@ function clusterFactsOf(
   stalls: readonly Period[],
 ): ClusterFacts {
   const servers = seen.servers.servers.map(({ facts }) => facts);
-  const clients = seen.clients.map(({ client }) => client);
+  const { clients } = seen;
   const manager = servers.find((each) => each.manager !== 'other')?.manager ?? 'other';
   const detectionMs = detectionMsOf(commonTimers(servers));
   const evidence = { manager, knowsDetection: detectionMs !== null, settings, events, stalls };
@@ -175,7 +172,7 @@ function clusterFactsOf(
     manager,
     detectionMs,
     startupTimers: {},
-    services: servicesOf(clients),
+    services: servicesOf(seen, events),
     clientAddresses: Object.fromEntries(addresses),
     takeovers: describeTakeovers(
       servers.map(({ name }) => name),
@@ -186,18 +183,20 @@ function clusterFactsOf(
 
 const nfsPort = 2049;
 
-function servicesOf(clients: readonly Client[]): ServiceFacts[] {
-  const groups = [...groupBy(clients, (client) => `${client.serviceAddress} ${workloadOf(client)}`).values()];
+function servicesOf({ clients, callers }: Observations, events: readonly TimelineEvent[]): ServiceFacts[] {
+  const groups = [...groupBy(clients, (client) => `${client.serviceAddress} ${client.workload}`).values()];
   return groups.map((group) => {
     const [first] = group;
-    const { target, folder, serviceAddress } = first;
-    const addresses = serviceAddress === undefined ? [] : [serviceAddress];
+    const { endpoints, folder, serviceAddress } = first;
+    // No rule may look for an address that the clients have stopped using.
+    const hasMoved = events.some(({ kind, node }) => kind === 'name-changed' && node === first.name);
+    const addresses = serviceAddress === undefined || hasMoved ? [] : [serviceAddress];
     const portOfMount = folder !== undefined && isNfs(folder.mount) ? nfsPort : null;
     return {
       addresses,
-      port: target.kind === 'address' ? target.port : portOfMount,
-      protocol: workloadOf(first),
-      clients: group.map(({ name }) => name),
+      port: endpoints[0]?.port ?? portOfMount,
+      protocol: first.workload,
+      clients: [...group, ...callers.filter(({ client }) => group.includes(client))].map(({ name }) => name),
       subjects: groups.length > 1 ? addresses : [],
     };
   });
@@ -205,12 +204,14 @@ function servicesOf(clients: readonly Client[]): ServiceFacts[] {
 
 function measurementOf(seen: Observations, takeovers: SeenTakeover[], cautions: string[]): Measurement {
   const { request, clients, command, endedBy, leftovers, lost } = seen;
-  const targets = clients.map(({ client: { name, target, folder } }) => {
+  const targets = clients.map(({ name, target, folder, table }) => {
     const { type = '', source = '', options = [] } = folder?.mount ?? {};
     const whyLost = lost.get(name);
     return {
       target: target.text,
       client: name,
+      ...(target.kind === 'folder' && { path: target.path }),
+      ...(table && { table: table.name }),
       ...(folder && { mount: { type, source, options: withoutSecrets(options.join(',')) } }),
       ...(whyLost !== undefined && { whyLost }),
     };
@@ -219,6 +220,7 @@ function measurementOf(seen: Observations, takeovers: SeenTakeover[], cautions: 
     name: request.name ?? null,
     note: request.note ?? null,
     targets,
+    ...(request.rpoSeconds !== undefined && { rpoSeconds: request.rpoSeconds }),
     servers: [...request.servers],
     command,
     endedBy,
@@ -262,8 +264,8 @@ function logLinesOf(
 
 function clocksOf({ clients, servers, lost }: Observations): RunRecord['clocks'] {
   const ofClients = clients
-    .filter(({ client }) => !lost.has(client.name))
-    .map(({ client }) => ({ node: client.name, clocks: [client.keeper.monotonicClock] }));
+    .filter(({ name }) => !lost.has(name))
+    .map(({ name, keeper }) => ({ node: name, clocks: [keeper.monotonicClock] }));
   const ofServers = servers.servers.map(({ facts, boots }) => ({
     node: facts.name,
     clocks: boots.map(({ clock }) => clock),

@@ -4,7 +4,7 @@ import type { MeasureRequest } from '../request.ts';
 
 /** Everything that lab has seen in a measurement. Its record is made of this. */
 export interface Observations
-  extends Conclusion, Pick<Running, 'journal' | 'clients' | 'readers' | 'servers'> {
+  extends Conclusion, Pick<Running, 'journal' | 'clients' | 'callers' | 'readers' | 'servers'> {
   request: MeasureRequest;
   /** When the operator was told to begin, on the clock of the run. */
   beganMs: number;

@@ -5,7 +5,7 @@ import { inspectHealthy, inspectLab, type InspectedCluster } from '../../run/ins
 import type { Journal } from '../../run/observe/journal.ts';
 import { watchForOutages, type OutageInspector } from '../../run/observe/outage-inspector.ts';
 import { optionOf } from '../clients/mounts.ts';
-import type { Client } from '../clients/prepare-client.ts';
+import type { Client } from '../clients/client.ts';
 import { followServer, type FollowedServer } from './follow-server.ts';
 import { journalReader } from './journal-events.ts';
 import { drbdVersionOf, monitorsOf, type WatchedService } from './monitors.ts';

@@ -1,10 +1,11 @@
 import type { ClientResult, NfsLock } from '../record.ts';
+import { ownClientWorkload } from './own-client.ts';
 
 /**
  * Errors that a web or database client normally gets while the server is down. They count as part of the
  * outage, not as harmful.
  */
-const outageErrors = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE)$/;
+const outageErrors = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE|ENONAME|ECERT|ETLS)$/;
 
 interface Circumstances {
   workload?: string | undefined;
@@ -22,6 +23,9 @@ export function harmfulErrors(
   errors: ClientResult['errors'],
   { lock, diskWasFull, workload }: Circumstances,
 ): ClientResult['errors'] {
+  // A real database may refuse a commit in many ways, and promises nothing for it. The user's own client has a
+  // check of its own.
+  if (workload === 'sql-commit' || workload === ownClientWorkload) return {};
   const usesFilesOrDisk =
     workload === undefined
       ? lock !== null && lock !== 'none'

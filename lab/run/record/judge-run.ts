@@ -141,7 +141,9 @@ function withStandardResults(record: RunRecord, ofScenario: readonly CheckResult
 /** The checks for which the run has nothing to check, so that even a pass would mislead. */
 function inapplicableChecks(record: RunRecord): Check[] {
   return [
-    ...(onlyConnects(record) ? [noAcknowledgedWriteLost] : []),
+    ...(onlyConnects(record) || record.measurement?.rpoSeconds !== undefined
+      ? [noAcknowledgedWriteLost]
+      : []),
     ...(record.measurement !== undefined && record.locks === null ? [locksKept] : []),
     ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
   ];

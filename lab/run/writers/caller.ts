@@ -1,4 +1,5 @@
 import type { Application, FailedCall } from '../../results/clients/applications.ts';
+import type { Sample } from '../../results/clients/stall.ts';
 import { labClock } from '../../util/time/lab-clock.ts';
 import { printableLines } from '../../util/text/printable.ts';
 import { clientProgram } from './client-program.ts';
@@ -19,6 +20,8 @@ export type RepeatedCommand = Pick<Application, 'kind' | 'client' | 'bytes'> & {
   lifetimeSeconds?: number;
   /** Takes the output of a failed call, and returns the part that the record may have (default: all). */
   keepOutput?: ((output: string, client: string) => string) | undefined;
+  /** Called at the end of each call, with times on the client's clock. */
+  onSample?: (sample: Sample) => void;
 };
 
 export type Caller = Awaited<ReturnType<typeof startCaller>>;
@@ -53,6 +56,7 @@ export async function startCaller(lab: WriterMachines, job: RepeatedCommand, run
     }
     const sample = parseSample(line);
     if (sample === undefined) return;
+    job.onSample?.(sample);
     const isNew = result.failures.every(
       ({ error, output }) => error !== sample.error || output !== pending?.output,
     );

@@ -1,11 +1,15 @@
 import { guestProgram } from '../../util/programs/guest-program.ts';
 
+const requestFiles = ['http-request.pl', 'address-request.pl'] as const;
+
 /** The programs that run on clients, each with the Perl files that are concatenated to build it. */
 export const clientPrograms = {
   'file-writer': ['common.pl', 'file-writer.pl', 'write-loop.pl'],
   'http-writer': ['common.pl', 'http-writer.pl'],
   'sql-writer': ['common.pl', 'sql-writer.pl', 'write-loop.pl'],
   'connection-probe': ['common.pl', 'http-request.pl', 'connection-probe.pl', 'write-loop.pl'],
+  'address-probe': ['common.pl', 'attempts.pl', ...requestFiles, 'address-probe.pl', 'write-loop.pl'],
+  'commit-writer': ['common.pl', 'attempts.pl', 'commit-writer.pl', 'write-loop.pl'],
   application: ['common.pl', 'application.pl'],
   'lock-holder': ['common.pl', 'lock-common.pl', 'lock-holder.pl'],
   'lock-contender': ['common.pl', 'lock-common.pl', 'lock-contender.pl'],
@@ -30,8 +34,10 @@ export function clientProgram(
   return clientPrograms[name].map((file) => guestProgram(new URL(file, import.meta.url), values)).join('\n');
 }
 
-/** Returns the Perl function `http_status`, for a program that is not a writer. */
-export const httpRequestProgram = (): string => guestProgram(new URL('http-request.pl', import.meta.url));
+/** Returns the Perl function `ask`, for a program that is not a writer. */
+export const addressRequestProgram = (): string =>
+  requestFiles.map((file) => guestProgram(new URL(file, import.meta.url))).join('\n');
 
 /** Returns the value of the header Host, as a browser sends it (RFC 9110, 7.2). */
-export const hostHeaderOf = (host: string, port: number): string => (port === 80 ? host : `${host}:${port}`);
+export const hostHeaderOf = (host: string, port: number, defaultPort = 80): string =>
+  port === defaultPort ? host : `${host}:${port}`;

@@ -1,5 +1,5 @@
-# http_status($socket, $host, $limit) requests / on a connected socket. $host is the value of the header Host, and $limit the time
-# limit in ms. It returns the status of the answer, or else undef and an errno: EBADMSG if the answer is not HTTP.
+# http_status($socket, $host, $limit, $path) requests a path on a connected socket. $host is the value of the header Host, and $limit the
+# time limit in ms. It returns the status of the answer, or else undef and an errno: EBADMSG if the answer is not HTTP.
 
 use Errno;
 use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
@@ -15,10 +15,10 @@ sub receive {
 }
 
 sub http_status {
-  my ($socket, $host, $limit) = @_;
+  my ($socket, $host, $limit, $path) = @_;
   my $most_bytes = 65536;
   my $until = clock_gettime(CLOCK_MONOTONIC) + $limit / 1e3;
-  syswrite $socket, "GET / HTTP/1.1\r\nHost: $host\r\nUser-Agent: lab\r\nAccept: */*\r\nConnection: close\r\n\r\n" or return (undef, $! + 0);
+  syswrite $socket, "GET $path HTTP/1.1\r\nHost: $host\r\nUser-Agent: lab\r\nAccept: */*\r\nConnection: close\r\n\r\n" or return (undef, $! + 0);
   my ($answer, $status) = ('');
   until (($status) = $answer =~ m{^HTTP/1\.[01] ([2-9]\d\d)}) {
     # Interim answers, such as 103 Early Hints, come before the real one (RFC 9110, 15.2).

@@ -42,8 +42,7 @@ function programFor(
       const { http, address, port, timeoutMs } = workload;
       return {
         program: clientProgram('connection-probe'),
-        // A twin lacks the user's pages, so any status below 500 is an answer.
-        extraArguments: [http ? 'http' : 'tcp', address, port, timeoutMs, hostHeaderOf(address, port), 0],
+        extraArguments: [http ? 'http' : 'tcp', address, port, timeoutMs, hostHeaderOf(address, port)],
       };
     }
     case 'http-put': {

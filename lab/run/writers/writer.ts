@@ -71,7 +71,7 @@ export async function startWriterProgram(
    * even if its read-back fails.
    */
   const confirmed = new Set<number>();
-  /** The connection probe prints `H <status>` for each status of its first answers. */
+  /** The address probe prints `H <status>` for each status of its first answers. */
   const healthyStatuses: number[] = [];
   let running: RunningCommand | undefined;
   let hasExited = false;

@@ -57,7 +57,8 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
  * 15: `outputFile` and `runningPid` of its command, `healthyStatuses`, and `notKnown` of inspections.
  * 16: `effects` of faults and their events, which older-effects.ts derives.
  * 17: `restsOn`, `twin.timers`, and `reliances` of stand-ins.
- * 18: `direction` of effects, which older-effects.ts derives.
+ * 18: `direction` of effects, which older-effects.ts derives; `rpoSeconds` of a measurement, and `path` and
+ * `table` of its targets.
  */
 export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;

@@ -1,3 +1,4 @@
+import { isOwnClient } from '../../../lab/results/clients/own-client.ts';
 import type { RunRecord, Window, ClientResult } from '../../../lab/results/record.ts';
 import { eventsDuring, type TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { listed, moment, percent, times } from '../../shared/figures.ts';
@@ -84,7 +85,8 @@ export function errorSentences(window: Window, clients: readonly ClientResult[])
   return [...groupBy(failures, ({ error }) => error)].map(([error, own]) => {
     const who = listed([...new Set(own.map(({ name }) => name))].sort());
     const [from, to] = [own[0], own.at(-1)].map((each) => moment(each?.endMs ?? 0));
-    return `${counted(own.length, 'write')} of ${who} failed with ${error}, ${from === to ? 'at' : `from ${from} to`} ${to}.`;
+    const operation = own.every(({ name }) => isOwnClient(name)) ? 'call' : 'write';
+    return `${counted(own.length, operation)} of ${who} failed with ${error}, ${from === to ? 'at' : `from ${from} to`} ${to}.`;
   });
 }
 

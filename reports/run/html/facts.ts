@@ -1,5 +1,6 @@
 import { lacksReplicas } from '../../../lab/results/cluster/twin-facts.ts';
 import { listMissingWrites } from '../../../lab/results/clients/missing-writes.ts';
+import { isOwnClient } from '../../../lab/results/clients/own-client.ts';
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { moment } from '../../shared/figures.ts';
@@ -48,8 +49,7 @@ export function clientSection(record: RunRecord): Html {
     ...windows.map((window) => stallIn(window, client.name)),
     count(client.operations),
     count(client.acknowledged),
-    lossCount(client.lost),
-    lossCount(client.damaged),
+    ...[client.lost, client.damaged].map((writes) => (isOwnClient(client.name) ? '–' : lossCount(writes))),
     errorList(client.errors) || 'none',
   ]);
   return h`<section aria-labelledby="clients"><h2 id="clients">Clients</h2>

@@ -1,8 +1,10 @@
-import type { EndReason, FaultCommand } from '../../../lab/results/measurement.ts';
-import { maxStallIn, type RunRecord } from '../../../lab/results/record.ts';
-import { moment, roundSeconds } from '../../shared/figures.ts';
+import { recoveryPointOf, recoveryTimeOf } from '../../../lab/results/clients/objectives.ts';
+import type { EndReason, FaultCommand, Measurement } from '../../../lab/results/measurement.ts';
+import type { RunRecord } from '../../../lab/results/record.ts';
+import { moment } from '../../shared/figures.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { table, wallTime } from '../../shared/page.ts';
+import { attainedInWords, objectiveInWords } from '../objectives.ts';
 
 const endInWords: Readonly<Record<EndReason, string>> = {
   enter: 'by the operator, with Enter',
@@ -14,32 +16,42 @@ const endInWords: Readonly<Record<EndReason, string>> = {
 };
 
 /**
- * The record of a drill: what was measured, when, how the fault was caused, and by which limit it was judged.
+ * The record of a drill: what was measured, when, how the fault was caused, and by which objectives it was judged.
  */
 export function measurementSection(record: RunRecord): Html {
   const { measurement, startedAt } = record;
   if (measurement === undefined) return h``;
   const { name, note, targets, servers, command, endedBy } = measurement;
-  const maxStall = maxStallIn(record);
+  const time = recoveryTimeOf(record);
+  const point = recoveryPointOf(record);
+  const hasData = targets.some(({ mount, table }) => (mount ?? table) !== undefined);
   const facts: [string, Content][] = [
     ['Name', name],
     ['Note', note],
     ['Date', wallTime(startedAt)],
     ['Fault', command === null ? 'caused by hand' : commandInWords(command)],
-    ['Limit for a stall', maxStall === undefined ? 'none' : roundSeconds(maxStall)],
+    ['Recovery time', attainedInWords(time)],
+    ['Recovery time objective (RTO)', objectiveInWords(time)],
+    ['Recovery point', hasData ? attainedInWords(point) : null],
+    ['Recovery point objective (RPO)', hasData ? objectiveInWords(point) : null],
     ['Servers', servers.map(({ destination }) => destination).join(', ') || 'none were followed'],
     ['Ended', endInWords[endedBy]],
   ];
-  const targetRows = targets.map(({ client, target, mount }) => [
-    client,
-    target,
-    mount === undefined ? 'only connects' : `${mount.type} from ${mount.source}`,
-    mount?.options.replaceAll(',', ', ') ?? '',
+  const targetRows = targets.map((each) => [
+    each.client,
+    each.target,
+    storageInWords(each),
+    each.mount?.options.replaceAll(',', ', ') ?? '',
   ]);
   const givenFacts = facts.filter(([, value]) => value !== null);
   return h`<section aria-labelledby="measurement"><h2 id="measurement">What was measured</h2>
 ${table('The measurement', ['What', 'Value'], givenFacts)}
-${table('Targets', ['Client', 'Target', 'File system', 'Options'], targetRows, { stacked: true })}</section>`;
+${table('Targets', ['Client', 'Target', 'Storage', 'Options'], targetRows, { stacked: true })}</section>`;
+}
+
+function storageInWords({ mount, table }: Measurement['targets'][number]): string {
+  if (mount !== undefined) return `${mount.type} from ${mount.source}`;
+  return table === undefined ? 'lab writes no data' : `the table ${table}`;
 }
 
 function commandInWords(command: FaultCommand): Html {

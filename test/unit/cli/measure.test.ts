@@ -39,6 +39,13 @@ describe('lab measure', function () {
       const commands = [
         'measure -- reboot',
         'measure web1:share',
+        'measure web1:',
+        'measure postgres://app:s3cret@db/app',
+        'measure /mnt --rto 30 --max-stall 30',
+        'measure /mnt --rto soon',
+        'measure /mnt --rpo -1',
+        'measure https://example.org --rpo 5',
+        'measure --client true --rpo 5',
         'measure /mnt --for 5h',
         'measure /mnt --for soon',
         'measure /mnt --sudo',

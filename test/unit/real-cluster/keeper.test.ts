@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { clientMachine } from '../../../lab/real-cluster/clients/client-machine.ts';
@@ -59,7 +59,7 @@ describe('the keeper on a client of a real cluster', function () {
     inFolder(async (folder) => {
       const network = fakeNetwork(folder);
       const visit = await visitClient(network.access, targetOn(network.share), 5, noSignal);
-      mkdirSync(join(network.share, visit.folderName));
+      await visit.prepare(noSignal);
       let pid = 0;
       visit.keeper.start('echo $$; exec cat', { onLine: (line) => (pid = Number(line)) });
       await until('the job to start', () => pid > 0);
@@ -76,7 +76,7 @@ describe('the keeper on a client of a real cluster', function () {
     inFolder(async (folder) => {
       const network = fakeNetwork(folder);
       const visit = await visitClient(network.access, targetOn(network.share), 60, noSignal);
-      mkdirSync(join(network.share, visit.folderName));
+      await visit.prepare(noSignal);
       const pid = Number((await clientMachine('web1', visit.keeper).exec('echo $PPID')).stdout);
       expect(readFileSync(`/proc/${pid}/cmdline`, 'utf8')).to.contain('lab measure (keeper)');
       process.kill(pid, 'SIGKILL');

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { isWriting } from '../../../lab/real-cluster/clients/prepare-client.ts';
+import { isWriting } from '../../../lab/real-cluster/clients/client.ts';
 import { readBack } from '../../../lab/real-cluster/clients/read-back.ts';
 import { visitClient } from '../../../lab/real-cluster/clients/visit.ts';
 import { startWriterOn } from '../../../lab/real-cluster/clients/workloads.ts';

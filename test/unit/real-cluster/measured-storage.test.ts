@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { parseMount } from '../../../lab/real-cluster/clients/mounts.ts';
-import type { Client } from '../../../lab/real-cluster/clients/prepare-client.ts';
+import type { Client } from '../../../lab/real-cluster/clients/client.ts';
 import { fileSystemOf, hostsOfMount, type Storage } from '../../../lab/real-cluster/local-storage.ts';
 import { measuredWith } from '../../../lab/real-cluster/measured-storage.ts';
 

@@ -7,7 +7,7 @@ import {
   settingsOfMount,
   type Mount,
 } from '../../../lab/real-cluster/clients/mounts.ts';
-import type { WritingClient } from '../../../lab/real-cluster/clients/prepare-client.ts';
+import type { WritingClient } from '../../../lab/real-cluster/clients/client.ts';
 import { mountCautions } from '../../../lab/real-cluster/record/cautions.ts';
 
 const mounts = [

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { parseMachines } from '../../../lab/real-cluster/targets.ts';
 import { formatRecord, parseRecords } from '../../../lab/run/writers/written-records.ts';
+import { UsageError } from '../../../lab/util/errors.ts';
 
 const parse = (targets: string[], servers: string[] = [], platform: NodeJS.Platform = 'linux') =>
   parseMachines(targets, servers, { cwd: '/home/me', platform });
@@ -22,6 +23,13 @@ describe('the targets of a measurement', () => {
       host: 'www.example.org',
       port: 80,
     },
+    'tcp://[2001:db8::1]:80': { destination: undefined, host: '2001:db8::1', port: 80 },
+    'web1:https://example.org/health?deep=1': { protocol: 'https', port: 443, path: '/health?deep=1' },
+    'http://[::1]:8080/@me:a': { host: '::1', port: 8080, path: '/@me:a' },
+    'postgres://app@db1:5433,[::1]/app?passfile=/etc/pgpass': { kind: 'database' },
+    'postgresql://db:5432/app?user=app@server': { kind: 'database' },
+    'postgres:///app?service=shop': { kind: 'database' },
+    'web1:': { kind: 'own-client', client: 'web1', text: 'your client on web1' },
   };
   for (const [text, expected] of Object.entries(forms))
     it(`understand ${text}`, () => {
@@ -35,14 +43,58 @@ describe('the targets of a measurement', () => {
     '/mnt/a\nb': 'is not a target',
     'tcp://192.0.2.1': 'is not an address',
     'tcp://192.0.2.1:65536': 'is not an address',
-    'tcp://[2001:db8::1]:80': 'is not an address',
-    'https://example.org': 'is not an address',
-    'http://example.org/health': 'is not an address',
+    'tcp://2001:db8::1:80': 'is not an address',
+    'tcp://[example]:80': 'is not an address',
+    'tcp://192.0.2.1:80/path': 'is not an address',
+    'http://a,b/': 'is not an address',
+    'http://example.org/a b': 'is not an address',
+    'ftp://example.org': 'is not an address',
+    'postgres://db:port/app': 'is not an address',
+    'mysql://db': 'is not an address',
+    'mysql://db/app%00': 'is not an address',
+    'mysql://db/app?execute=x': 'a parameter that lab does not know',
   };
   for (const [text, problem] of Object.entries(mistakes))
     it(`refuse ${JSON.stringify(text)}`, () => {
       expect(() => parse([text])).to.throw(problem);
     });
+
+  const passwords = {
+    'postgres://app:s3cret@db/app': '~/.pgpass',
+    'web1:postgresql://app:s3cret@db1,db2/app': '~/.pgpass',
+    'postgres://app:s3cret/x?y#z@db/app': '~/.pgpass',
+    'postgres://app@server:s3cret@db/app': '~/.pgpass',
+    'postgres://db/app?sslmode=require&pass%77ord=s3cret': '~/.pgpass',
+    'postgres://db/app?sslpassword=s3cret': '~/.pgpass',
+    'mysql://app:s3cret@db/app': '~/.my.cnf',
+    'jdbc:mysql://db/app?password=s3cret': '~/.my.cnf',
+    'https://me:s3cret@example.org/': '~/.netrc',
+    'https://example.org/health?access_token=s3cret': '~/.netrc',
+    'https://s3cret@example.org/': 'write https://host',
+    'mysql://app:123/s3cret@db/app': 'write mysql://',
+    'postgres://app:123/s3cret@db/app': 'write postgres://',
+  };
+  for (const [text, hint] of Object.entries(passwords))
+    it(`refuse ${text} without repeating its password`, () => {
+      expect(() => parse([text]))
+        .to.throw(UsageError)
+        .that.satisfies(
+          (error: UsageError) => error.hint?.includes(hint) === true && !error.message.includes('s3cret'),
+        );
+    });
+
+  it('turn a mysql:// URL into options, with a login for each host', () => {
+    const [target] = parse([
+      'mysql://a%20b@db1,[::1]:3307/shop?ssl-ca=/c%26a&ssl&defaults-file=/my.cnf',
+    ]).targets;
+    const logins = target?.kind === 'database' ? target.logins('mariadb') : [];
+    expect(logins.map((login) => login.replace(/ --batch .* --skip-safe-updates/, ''))).to.deep.equal(
+      ['--host=db1', '--host=::1 --port=3307 --protocol=TCP'].map(
+        (server) =>
+          `LC_ALL=C exec mariadb --defaults-file=/my.cnf --ssl '--ssl-ca=/c&a' '--user=a b' --database=shop ${server}`,
+      ),
+    );
+  });
 
   it('refuse a server that looks like an option, and a target that is named twice', () => {
     expect(() => parse(['/mnt'], ['-x'])).to.throw('is not a host name');

@@ -52,7 +52,8 @@ describe('the report of a measurement of a real cluster', () => {
       'Name Drill',
       'Date 2027-01-04',
       'Fault ssh nfs01 halt -f -f',
-      'Limit for a stall 180 s',
+      'Recovery time objective (RTO) 180 s, met',
+      'Recovery point 0 s',
     ])
       expect(words).to.contain(fact);
     expect(pageWords(renderHtml(measured('pacemaker-firewall')))).to.not.match(/budget|14400/);

@@ -7,6 +7,7 @@ import { clientProgram, hostHeaderOf } from '../../../../lab/run/writers/client-
 interface Options {
   protocol?: string;
   operations?: number;
+  /** With this, the program for a real service runs, and not that for a twin. */
   firstAnswers?: number;
   timeoutMs?: number;
   isClosed?: boolean;
@@ -17,7 +18,7 @@ async function resultsOf(
   answer: (socket: Socket, n: number, request: string) => unknown,
   options: Options = {},
 ) {
-  const { protocol = 'http', operations = 1, firstAnswers = 0, timeoutMs = 20_000, isClosed } = options;
+  const { protocol = 'http', operations = 1, firstAnswers, timeoutMs = 20_000, isClosed } = options;
   let requests = 0;
   const server = createServer((socket) =>
     socket.on('error', () => undefined).on('data', (data) => answer(socket, requests++, data.toString())),
@@ -25,9 +26,13 @@ async function resultsOf(
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   if (isClosed === true) await once(server.close(), 'close');
-  const own = [protocol, '127.0.0.1', port, timeoutMs, 'www.example:8080', firstAnswers];
+  const program = clientProgram(firstAnswers === undefined ? 'connection-probe' : 'address-probe');
+  const own =
+    firstAnswers === undefined
+      ? [protocol, '127.0.0.1', port, timeoutMs, 'www.example:8080']
+      : [firstAnswers, protocol, '127.0.0.1', port, 'www.example:8080', '/health?deep=1', timeoutMs];
   const words = ['sv01', 'none', 1, 60, 0, ...own].map(String);
-  const probe = execa('perl', ['-e', clientProgram('connection-probe'), ...words], { timeout: 30_000 });
+  const probe = execa('perl', ['-e', program, ...words], { timeout: 30_000 });
   const results: string[] = [];
   for await (const line of probe) {
     if (line.startsWith('S ')) results.push(line.split(' ').at(-1) ?? '');
@@ -75,6 +80,31 @@ describe('the client that only connects', () => {
     const head = 'HTTP/1.1 200 OK\r\n\r\n';
     expect(await resultsOf((socket) => socket.write(head))).to.deep.equal(['-']);
     expect(await resultsOf((socket) => socket.write(head + 'x'.repeat(5e6)))).to.deep.equal(['-']);
+  });
+
+  it('sends the path to a real service, and names its errors', async () => {
+    const real = { firstAnswers: 1 };
+    const requests: string[] = [];
+    const notHttp = await resultsOf(
+      (socket, _, request) => socket.end(`SSH-2.0-Open${requests.push(request)}`),
+      real,
+    );
+    expect(requests[0]).to.match(/^GET \/health\?deep=1 HTTP\/1.1\r\nHost: www.example:8080\r\n/);
+    expect([
+      ...notHttp,
+      ...(await resultsOf(() => undefined, { ...real, protocol: 'tcp' })),
+      ...(await resultsOf(() => undefined, { ...real, isClosed: true })),
+      ...(await resultsOf(() => undefined, { ...real, timeoutMs: 100 })),
+    ]).to.deep.equal(['EBADMSG', '-', 'ECONNREFUSED', 'ETIMEDOUT']);
+  });
+
+  it('does not wait for a request that hangs once a real service has failed', async () => {
+    const answers = ['HTTP/1.1 503 X\r\n\r\n', undefined];
+    const answer = (socket: Socket, n: number) => {
+      const text = n < answers.length ? answers[n] : 'HTTP/1.1 200 X\r\n\r\n';
+      if (text !== undefined) socket.end(text);
+    };
+    expect(await resultsOf(answer, { firstAnswers: 1, operations: 2 })).to.deep.equal(['HTTP503', '-']);
   });
 
   it('accepts only the statuses of the first answers, if it is to compare', async () => {

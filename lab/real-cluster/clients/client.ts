@@ -1,0 +1,82 @@
+import { posix } from 'node:path';
+import type { WriterProgram } from '../../run/writers/writer.ts';
+import type { Endpoint, Target } from '../kinds/target.ts';
+import type { ClientMachine } from './client-machine.ts';
+import type { Keeper } from './keeper.ts';
+import type { Mount } from './mounts.ts';
+
+/** A client that is ready to use its target. */
+export interface Client extends Usage {
+  name: string;
+  target: Target;
+  keeper: Keeper;
+  machine: ClientMachine;
+  /** The address of the service, if it has one that lab can follow on the servers. That is only IPv4. */
+  serviceAddress: string | undefined;
+  /** The address from which the client reaches the service, if that is known. */
+  ownAddress: string | undefined;
+}
+
+/** How a client uses its target. Each kind of target returns this once it has shown that it works. */
+export interface Usage {
+  /** The kind of its writer in the record. */
+  workload: string;
+  /** Absent if only the user's own client runs. */
+  program?: Omit<WriterProgram, 'intervalMs'>;
+  /** The hosts that the target names. */
+  endpoints: readonly Endpoint[];
+  /** The address of the service at the start, if it has a single one. */
+  address?: string | undefined;
+  folder?: OwnFolder;
+  table?: OwnTable;
+}
+
+/** What a kind of target gets to prepare a client. */
+export interface Site extends Pick<Client, 'keeper' | 'machine'> {
+  /** The client in messages. */
+  where: string;
+  /** The name of the folder that it may create. */
+  folderName: string;
+  /** Call this before the thing exists, so that it is removed whenever lab dies. It replaces an earlier call. */
+  removeAtEnd: (creation: Creation) => void;
+}
+
+/** Something that lab creates in a measurement. */
+export interface Creation {
+  /** E.g. `the folder /mnt/a on web1`. */
+  title: string;
+  /** A shell command that removes it, and succeeds if it is gone. */
+  removal: string;
+}
+
+/** The new table into which a client commits. */
+export interface OwnTable {
+  name: string;
+  /** Returns its records, one per line, from a server that accepts writes. @throws LabError */
+  read(options: { timeoutMs: number; signal: AbortSignal }): Promise<string>;
+}
+
+/** The new folder below a target into which a client writes. */
+export interface OwnFolder {
+  /** The target's path. */
+  parent: string;
+  /** The target's device and inode, which change if it is unmounted. */
+  parentIdentity: string;
+  name: string;
+  mount: Mount;
+  /** False if the file system refuses O_DIRECT. */
+  isDirect: boolean;
+  bootId: string;
+  user: string;
+}
+
+export type WritingClient = Client & { folder: OwnFolder };
+
+export const isWriting = (client: Client): client is WritingClient => client.folder !== undefined;
+
+/** Returns the path at which `reader` sees a file in the folder of `owner`. */
+export function pathOn(reader: WritingClient, owner: WritingClient, file = ''): string {
+  return posix.join(reader.folder.parent, owner.folder.name, file);
+}
+
+export const recordsFile = 'records';

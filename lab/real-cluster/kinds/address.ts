@@ -1,0 +1,61 @@
+import { addressRequestProgram, clientProgram, hostHeaderOf } from '../../run/writers/client-program.ts';
+import { HostError } from '../../util/errors.ts';
+import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
+import { printable } from '../../util/text/printable.ts';
+import { preparationMs, programOn } from '../clients/client-machine.ts';
+import type { Site, Usage } from '../clients/client.ts';
+import type { Address } from './target.ts';
+import { badUrl, endpointOf, type UrlParts } from './url.ts';
+
+/** A connection or a request that takes longer than this has failed. The clients of a twin wait as long. */
+const requestTimeoutMs = 2000;
+/** These answers of a web server show how it answers when healthy. A measurement begins only after them. */
+const firstAnswers = 20;
+const defaultPorts = { tcp: 0, http: 80, https: 443 };
+
+/** Reads `tcp://`, `http://` and `https://`. @throws UsageError */
+export function parseAddress(protocol: Address['protocol'], parts: UrlParts): Address {
+  const { url, user, hosts, query } = parts;
+  const endpoint = endpointOf(hosts.join(), defaultPorts[protocol]);
+  const path = (parts.path || '/') + query;
+  const isPathValid = protocol === 'tcp' ? path === '/' : /^[!-~]+$/.test(path);
+  if (endpoint !== undefined && user === undefined && isPathValid)
+    return { kind: 'address', protocol, ...endpoint, path };
+  const form = protocol === 'tcp' ? 'tcp://host:port' : `${protocol}://host[:port][/path], in ASCII`;
+  throw badUrl(url, `write ${form}; an IPv6 address goes in brackets`);
+}
+
+/** Shows that the service answers. @throws HostError if it does not */
+export async function prepareAddress(address: Address, site: Site, signal: AbortSignal): Promise<Usage> {
+  const { protocol, host, port, path } = address;
+  if (protocol === 'https') await programOn(site, ['curl'], 'the package curl', signal);
+  const inUrl = host.includes(':') ? `[${host}]` : host;
+  const authority = hostHeaderOf(inUrl, port, defaultPorts[protocol]);
+  const request = [protocol, host, port, authority, path, requestTimeoutMs];
+  const trial = `${addressRequestProgram()}\n${guestProgram(new URL('try-address.pl', import.meta.url))}`;
+  const { status, stdout, stderr } = await site.machine.exec(`exec ${perlCommand(trial, ...request)}`, {
+    timeoutMs: preparationMs,
+    signal,
+    allowFailure: true,
+  });
+  if (status !== 0) {
+    const [error, ...reason] = printable(stderr.trim()).split(' ');
+    const action = status === 2 ? `get ${path} from` : 'connect to';
+    throw new HostError(
+      `${site.where} cannot ${action} ${inUrl}:${port}: ${reason.join(' ')}`,
+      error === 'ECERT'
+        ? "use the name in the certificate, and let the client trust its CA: in the system's store, or with CURL_CA_BUNDLE"
+        : 'the service must work before the measurement begins',
+    );
+  }
+  return {
+    workload: 'connect',
+    endpoints: [{ host, port }],
+    address: stdout.trim() || undefined,
+    program: {
+      program: clientProgram('address-probe', { skipsMissed: true }),
+      path: '',
+      extraArguments: [firstAnswers, ...request],
+    },
+  };
+}

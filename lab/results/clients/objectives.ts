@@ -1,0 +1,99 @@
+import { highest, sum } from '../figures.ts';
+import { hasLoss, lossOf, maxStallIn, writesData, type ClientResult, type RunRecord } from '../record.ts';
+import { longestGapMs } from './applications.ts';
+import { independentReads, unreadReplicas, whyUnchecked } from './missing-writes.ts';
+import { ownClientName } from './own-client.ts';
+import { gapsOfRun } from './stalls-outside-windows.ts';
+
+/** A recovery time or a recovery point. */
+export interface Figure {
+  seconds: number;
+  /** The true figure may be higher. */
+  isLowerBound: boolean;
+}
+
+/** A figure of a drill, against its objective. */
+export interface Attainment {
+  /** Undefined if it was not measured. */
+  figure: Figure | undefined;
+  /** Undefined if none was set. */
+  objectiveSeconds: number | undefined;
+  /** Undefined without an objective, or if the figure does not settle it. */
+  isMet: boolean | undefined;
+}
+
+function attainmentOf(figure: Figure | undefined, objectiveSeconds: number | undefined): Attainment {
+  if (figure === undefined || objectiveSeconds === undefined)
+    return { figure, objectiveSeconds, isMet: undefined };
+  if (figure.seconds > objectiveSeconds) return { figure, objectiveSeconds, isMet: false };
+  return { figure, objectiveSeconds, isMet: figure.isLowerBound ? undefined : true };
+}
+
+/** A drill in which nothing happened must not count as one with perfect figures. */
+const hasNoFailover = ({ checks }: RunRecord): boolean =>
+  checks.some(({ name, verdict }) => name === 'failover-seen' && verdict === 'unknown');
+
+const lostClientsOf = ({ measurement }: RunRecord) =>
+  measurement?.targets.filter(({ whyLost }) => whyLost !== undefined) ?? [];
+
+/** Returns the recovery time of a judged measurement: the longest stall of any client. */
+export function recoveryTimeOf(record: RunRecord): Attainment {
+  const stalls = [
+    ...record.windows.flatMap((window) => window.stalls),
+    ...gapsOfRun(record),
+    ...unlistedCallStalls(record),
+  ];
+  const longest = hasNoFailover(record) ? undefined : highest(stalls, ({ seconds }) => seconds);
+  const isLowerBound = stalls.some(({ open }) => open) || lostClientsOf(record).length > 0;
+  return attainmentOf(longest && { seconds: longest.seconds, isLowerBound }, maxStallIn(record));
+}
+
+/** The user's own client is not among the clients before version 18, or if it failed before the fault. */
+function unlistedCallStalls({ applications = [], clients }: RunRecord): { seconds: number; open: boolean }[] {
+  return applications
+    .filter(({ client }) => clients.every(({ name }) => name !== ownClientName(client)))
+    .map((each) => ({
+      seconds: Math.max(0, Math.round(longestGapMs(each) - each.samples.intervalMs) / 1000),
+      open: each.isBack !== true,
+    }));
+}
+
+/** Returns the recovery point of a judged measurement. It has no figure if no client writes data. */
+export function recoveryPointOf(record: RunRecord): Attainment {
+  const figure = hasNoFailover(record) && !hasLoss(record.clients) ? undefined : lostTimeOf(record);
+  return attainmentOf(figure, record.measurement?.rpoSeconds);
+}
+
+/** Returns the seconds of acknowledged writes that the worst client has lost; undefined if that is not known. */
+export function lostTimeOf(record: RunRecord): Figure | undefined {
+  const writers = record.clients.filter((client) => writesData(client, record));
+  const isComplete =
+    writers.every((client) => whyUnchecked(client) === undefined) &&
+    unreadReplicas(record).length === 0 &&
+    lostClientsOf(record).every(({ mount, table }) => mount === undefined && table === undefined);
+  if (!hasLoss(writers))
+    return writers.length > 0 && isComplete ? { seconds: 0, isLowerBound: false } : undefined;
+  return {
+    seconds: Math.max(...writers.map(lostSecondsOf)),
+    isLowerBound: !isComplete || writers.some(hasLostFirstWrite),
+  };
+}
+
+function missingRangesOf(client: ClientResult): [first: number, last: number][] {
+  const reads = independentReads(client).length > 0 ? independentReads(client) : client.readBacks;
+  return highest(reads, lossOf)?.missing ?? [];
+}
+
+/** A series of lost writes counts from its first to its last acknowledgement, plus one interval. */
+function lostSecondsOf(client: ClientResult): number {
+  const { endMs, intervalMs } = client.samples;
+  const lengthsMs = missingRangesOf(client).map(
+    ([first, last]) => (endMs[last] ?? 0) - (endMs[first] ?? 0) + intervalMs,
+  );
+  return Math.round(sum(lengthsMs)) / 1000;
+}
+
+/** The loss may then reach back to any time before the measurement. */
+export function hasLostFirstWrite(client: ClientResult): boolean {
+  return missingRangesOf(client)[0]?.[0] === client.samples.error.indexOf(null);
+}
