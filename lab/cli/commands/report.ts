@@ -11,6 +11,7 @@ import { exitCodeOf, reportRun, printRuns } from '../results/print-run.ts';
 import { sweepsIn } from '../../store/run-folder.ts';
 import { isNonRunEntry, latestRun, readRuns, runsIn, noRuns, judgedAgain } from '../results/records.ts';
 import { writeSweepReports, printSweep, writeReports } from '../results/run-reports.ts';
+import { writeSeriesPages } from '../measure/series-page.ts';
 import { regenerateNightReports, mergeAndPrint } from '../nights/print-night.ts';
 import { checkedUrl, readNightConfig } from '../../campaigns/nightly/config.ts';
 import { readOrEmpty } from '../../util/files/files.ts';
@@ -113,6 +114,7 @@ async function reportRuns(
   const records = judgedRuns.map(({ record }) => record);
   const missing = runs.length - records.length;
   await writeReports(context, options, judgedRuns, missing);
+  await writeSeriesPages(context, options, records);
   printRuns(context, options, records, { asRepeats: options.summary === true });
   return exitCodeOf(records, missing);
 }

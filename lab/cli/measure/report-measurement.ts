@@ -13,6 +13,7 @@ import type { CliContext, GlobalOptions } from '../program.ts';
 import { printPaths, printRun, tryWritePage } from '../results/print-run.ts';
 import { writeReports } from '../results/run-reports.ts';
 import { makePrivateFolder, type ResultOptions } from './folders.ts';
+import { writeSeriesPages } from './series-page.ts';
 
 type Options = GlobalOptions & ResultOptions;
 
@@ -45,6 +46,7 @@ export async function reportMeasurement(
   if (page !== undefined && options.json !== true)
     await printPaths(context, { ...options, isSingleRun: true }, page);
   await writeReports(context, options, [{ record, directory }], 0);
+  await writeSeriesPages(context, options, [record]);
   return record;
 }
 
