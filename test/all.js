@@ -108,6 +108,8 @@ const windows = [
   'Windows, under Wine',
   [mocha, '--config', join('test', 'windows', '.mocharc.json'), '--fail-zero'],
 ];
+/** Its servers run in real time, so it does not yield. The test of the memory takes over an hour. */
+const drills = suite('drills', '(?!the memory)').slice(1);
 const withAllSuites = (...suites) => (hasAllSuites ? suites : []);
 
 /**
@@ -130,6 +132,7 @@ const linuxSuites = () => [
     ...['heartbeat-lenny-vm', 'heartbeat-etch-apache'].map(stack),
     ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
     ['the election of keepalived', suite('keepalived')],
+    ['drills of databases and web services', drills],
     ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],
   ),
 ];
@@ -174,7 +177,8 @@ if (runsAll) {
   else failed += 1;
 }
 const prepare = async () => {
-  for (const name of ['shellcheck', ...withAllSuites('keepalived', 'ssh', 'vagrant', 'wine')])
+  const servers = isComplete ? 'drills' : 'postgres';
+  for (const name of ['shellcheck', ...withAllSuites('keepalived', servers, 'ssh', 'vagrant', 'wine')])
     await run(`install ${name}`, script('install-packages.ts', name));
   // It packs the checkout, which writes dist/ again, so no other suite may run meanwhile.
   if (hasAllSuites) await tally(['the installed package', suite('package')]);

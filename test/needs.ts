@@ -47,5 +47,29 @@ export const wineNeeds = needs({
   'x86_64-w64-mingw32-gcc': 'gcc-mingw-w64-x86-64-win32',
 });
 
+/** For test:drills. Only PostgreSQL is used by a test that is not long. */
+const namespaceNeeds = { ip: 'iproute2', unshare: 'util-linux' };
+export const postgresNeeds = needs({ ...namespaceNeeds, pg_ctlcluster: 'postgresql' });
+export const patroniNeeds = [
+  ...postgresNeeds,
+  ...needs({
+    patroni: 'patroni',
+    etcd: 'etcd-server',
+    '/usr/lib/python3/dist-packages/etcd/client.py': 'python3-etcd',
+  }),
+];
+export const mariadbNeeds = needs({
+  ...namespaceNeeds,
+  mariadbd: 'mariadb-server',
+  mariadb: 'mariadb-client',
+});
+export const webNeeds = needs({
+  ...namespaceNeeds,
+  nginx: 'nginx-light',
+  dnsmasq: 'dnsmasq-base',
+  curl: 'curl',
+  openssl: 'openssl',
+});
+
 /** For test:real-cluster. */
 export const sshNeeds = needs({ ssh: 'openssh-client' });

@@ -1,0 +1,101 @@
+import { expect } from 'chai';
+import { webNeeds } from '../needs.ts';
+import { drill, expectStallAsLogged, problemsOf, refusal } from './drill.ts';
+import { inNetwork, ipv4Of, ipv6Of, writeFile, type Network } from './network.ts';
+
+const health = 'listen [::]:80 ipv6only=off; location = /health { return 200; } location / { return 404; }';
+
+async function startNginx({ on }: Network, n: number, server: string): Promise<void> {
+  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path /run/${name};`,
+  );
+  const config = `pid /run/nginx${n}.pid; events {} http { ${temporary.join(' ')}
+    log_format short '$msec $status $request_uri'; access_log /run/access${n}.log short; server { ${server} } }`;
+  await on(n, `${writeFile(`nginx${n}.conf`, config)}; nginx -e /run/error${n}.log -c /run/nginx${n}.conf`);
+}
+
+async function answeredMs({ sh }: Network, files: string): Promise<number[]> {
+  const lines = await sh(`grep -h ' 200 /health' ${files}`);
+  return lines.split('\n').map((line) => 1000 * Number.parseFloat(line));
+}
+
+/** Lets the client's name server give `www.example.test` an address. Returns when it did. */
+async function pointNameAt({ sh }: Network, address: string): Promise<number> {
+  const start =
+    'dnsmasq -C /dev/null --no-resolv --no-hosts --local=/test/ -H /run/names -x /run/dns.pid -u root';
+  const reload = `if [ -e /run/dns.pid ]; then kill -HUP $(cat /run/dns.pid); else ${start}; fi`;
+  return Number(
+    await sh(`${writeFile('/run/names', `${address} www.example.test`)}; ${reload}; date +%s%3N`),
+  );
+}
+
+describe('a drill of a web service [long]', () => {
+  it('measures HTTPS behind a proxy, and verifies its certificate', () =>
+    inNetwork(3, webNeeds, async (network) => {
+      const { sh, on } = network;
+      const subject = '-subj /CN=www.example.test -addext subjectAltName=DNS:www.example.test';
+      await sh(`openssl req -x509 -newkey rsa:2048 -nodes ${subject} -keyout /run/key.pem -out /run/ca.pem`);
+      const tls = 'listen 443 ssl; ssl_certificate /run/ca.pem; ssl_certificate_key /run/key.pem;';
+      await on(1, 'ip address add 192.0.2.50/24 dev eth0');
+      await startNginx(network, 1, health);
+      await startNginx(network, 2, health);
+      await startNginx(network, 3, `${tls} location / { proxy_pass http://192.0.2.50; }`);
+      await pointNameAt(network, ipv4Of(3));
+      const url = 'https://www.example.test/health?deep=1';
+      await sh('echo insecure >.curlrc');
+      expect(await refusal(network, url)).to.match(/certificate.*\nhint: .*CURL_CA_BUNDLE/);
+      network.env['CURL_CA_BUNDLE'] = '/run/ca.pem';
+      expect(await refusal(network, `https://${ipv4Of(3)}/health`)).to.contain('certificate');
+      let backMs = 0;
+      const { record, text } = await drill(network, [url, '--rto', '60'], async (untilSaid) => {
+        await network.signal(1, 'KILL');
+        await untilSaid('local is blocked');
+        await sh('sleep 3');
+        await on(1, 'ip address del 192.0.2.50/24 dev eth0');
+        await on(2, 'ip address add 192.0.2.50/24 dev eth0');
+        backMs = Number(await on(3, 'ip neighbour flush all; date +%s%3N'));
+        await untilSaid('local works again');
+      });
+      expect([record.clients[0]?.healthyStatuses, problemsOf(record)], text).to.deep.equal([[200], {}]);
+      expect(record.clients[0]?.errors).to.have.property('HTTP502');
+      expectStallAsLogged(record, await answeredMs(network, '/run/access3.log'), backMs);
+    }));
+
+  it('measures an IPv6 address whose server hangs', () =>
+    inNetwork(1, webNeeds, async (network) => {
+      await startNginx(network, 1, health);
+      let backMs = 0;
+      const { record, text } = await drill(network, [`http://[${ipv6Of(1)}]/health`], async (untilSaid) => {
+        await network.signal(1, 'STOP');
+        await untilSaid('local is blocked');
+        await network.sh('sleep 4');
+        backMs = Date.now();
+        await network.signal(1, 'CONT');
+        await untilSaid('local works again');
+      });
+      expect(problemsOf(record), text).to.deep.equal({});
+      expect(record.clients[0]?.errors).to.have.all.keys('ETIMEDOUT');
+      expectStallAsLogged(record, await answeredMs(network, '/run/access1.log'), backMs);
+    }));
+
+  it('follows a name to another server, and says when it changed', () =>
+    inNetwork(2, webNeeds, async (network) => {
+      await startNginx(network, 1, health);
+      await startNginx(network, 2, health);
+      await pointNameAt(network, ipv4Of(1));
+      let backMs = 0;
+      const { record, text } = await drill(network, ['http://www.example.test/health'], async (untilSaid) => {
+        await network.powerOff(1);
+        await untilSaid('local is blocked');
+        await network.sh('sleep 4');
+        backMs = await pointNameAt(network, ipv6Of(2));
+        await untilSaid('local works again');
+      });
+      expect(problemsOf(record), text).to.deep.equal({});
+      expectStallAsLogged(record, await answeredMs(network, '/run/access?.log'), backMs);
+      const changes = record.events.filter(({ kind }) => kind === 'name-changed');
+      expect(changes).to.have.length(1);
+      expect(changes[0]?.text).to.contain(`${ipv6Of(2)} instead of ${ipv4Of(1)}`);
+      expect(Date.parse(record.startedAt) + (changes[0]?.atMs ?? 0)).to.be.closeTo(backMs, 500);
+    }));
+});
