@@ -37,7 +37,7 @@ cib.set('validate-with', schema)
 ElementTree.ElementTree(cib).write('/tmp/cib.xml')
 write('/tmp/crm.conf', '[core]\\nignore_missing_metadata = yes\\n')
 # The tools work on a file, on a machine that is no node and has no fence agents.
-wrappers = """pcs() { command pcs -f $CIB_file "$@" --force; }
+wrappers = """pcs() { if [ $1 = stonith ]; then set -- "$@" --force; fi; command pcs -f $CIB_file "$@"; }
 crm() { command crm --force "$@"; }
 crm_attribute() { command crm_attribute "$@" --node nfs1; }
 """
