@@ -14,6 +14,7 @@ import { unitOf, reportIfReplaced } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { tunedText } from '../tuned-files.ts';
 import { replacedChecks, type ReplacedCheck } from './checks.ts';
+import { withErrorLog } from './script-log.ts';
 import { always } from '../occasions.ts';
 
 /** How much lower the second server's priority is set if the user gave only one keepalived.conf. */
@@ -73,7 +74,7 @@ export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] 
         if (replacedChecks(layout, server).some((each) => each.at === at)) return [];
         if (source === undefined)
           throw new NoTwinError(at, `the script ${path} is missing`, 'add it to the files');
-        return file([server.node], plainWord(path, 'the script', at), source.text, {
+        return file([server.node], plainWord(path, 'the script', at), withErrorLog(source.text), {
           mode: 0o755,
           secret: true,
         });

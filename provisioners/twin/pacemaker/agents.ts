@@ -220,7 +220,11 @@ function adaptDatabase(layout: Layout, resource: Resource, primitive: Element): 
   const folder = dataFolderOf(layout, resource);
   const programs = postgresPrograms(layout);
   if (kindOf(resource) === 'mariadb') setPairs(primitive, { datadir: folder });
-  else setPairs(primitive, { pgdata: folder, pgctl: `${programs}/pg_ctl`, psql: `${programs}/psql` });
+  else {
+    // By default, the agent discards what PostgreSQL prints.
+    const logfile = '/var/log/postgresql/postgresql.log';
+    setPairs(primitive, { pgdata: folder, pgctl: `${programs}/pg_ctl`, psql: `${programs}/psql`, logfile });
+  }
   const options = pairsOf(primitive).get('additional_parameters') ?? '';
   const kept = options.replace(/--(?:bind[-_]address=(?:localhost|127\S+)|skip[-_]networking\S*)/g, '');
   if (kept === options) return [];
