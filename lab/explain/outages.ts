@@ -14,6 +14,7 @@ import { othersWrite } from './evidence/attempts.ts';
 import { before, longWaitMs } from './evidence/events.ts';
 import type { Stall } from './evidence/stall.ts';
 import { lengthOf } from './evidence/states.ts';
+import { likeliestEvidence, type Evidence } from './likeliest-evidence.ts';
 import { happeningsOf } from './story/happenings.ts';
 import { storyOf, unexplainedSpans } from './story/outage-story.ts';
 import { isTrouble, type StoryLine } from './story/story-line.ts';
@@ -37,6 +38,8 @@ export interface Outage extends Gap {
   causes: Cause[];
   /** How much of that time nothing explains. */
   unexplainedSeconds: number;
+  /** What may explain the outage, as far as the causes do not. */
+  evidence: Evidence;
   /** The scenario injected another fault, or ran another command, during the outage. */
   isInterrupted: boolean;
   /** A single fault and the normal phases of a takeover explain the whole outage. */
@@ -129,15 +132,17 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   );
   // It is not known which outage has lost writes, so the first one gets a story.
   const hasLostWrites = neighbours[0] === gap && hasLoss(record.clients);
-  const unexplainedMs = sum(unexplainedSpans(divided, untilRepairMs).map(lengthOf));
+  const unexplained = unexplainedSpans(divided, untilRepairMs);
+  const causes = mainCausesOf(divided, ownTime);
   return {
     ...gap,
     divided,
     windows,
     story,
     trigger: actions.findLast((action) => hasTriggered(action, gap, clientGaps)),
-    causes: mainCausesOf(divided, ownTime),
-    unexplainedSeconds: Math.round(unexplainedMs) / 1000,
+    causes,
+    unexplainedSeconds: Math.round(sum(unexplained.map(lengthOf))) / 1000,
+    evidence: likeliestEvidence({ stall: divided.stall, causes, unexplained, repairMs: untilRepairMs }),
     isInterrupted,
     isClean: !hasLostWrites && windows.length === 1 && !isInterrupted && !story.some(isTrouble),
   };

@@ -319,6 +319,9 @@ export const CheckResult = z.strictObject({
 });
 export type CheckResult = z.infer<typeof CheckResult>;
 
+const HealthyLine = z.strictObject({ node: z.string(), text: z.string() });
+export type HealthyLine = z.infer<typeof HealthyLine>;
+
 /** Everything that is known about a run. Checks and reports read nothing else. */
 export const RunRecord = z.strictObject({
   /** The version of this format. */
@@ -389,6 +392,8 @@ export const RunRecord = z.strictObject({
    * run's folder.
    */
   logs: z.array(TimelineEvent).optional(),
+  /** One line for each kind of problem that a node had logged before the run, while the cluster was healthy. */
+  healthyLogs: z.array(HealthyLine).optional(),
   /** Present if the machines were inspected during an outage. */
   inspections: Inspections.optional(),
   /** The uncertainty of each node's clock offset. */

@@ -4,7 +4,7 @@ import { whyUnsupported } from '../stack/provider-support.ts';
 import { openStore } from '../store/open-store.ts';
 import { unlessBroken } from '../util/concurrent.ts';
 import { hostWork, labClock } from '../util/time/lab-clock.ts';
-import { collectLogs } from './cluster/collect-logs.ts';
+import { collectApplicationLogs, collectLogs, hasFailure } from './cluster/collect-logs.ts';
 import { identityOf, labDirectory, lockLab, markDirty } from './cluster/lab-folder.ts';
 import { pristineLab } from './cluster/life-cycle.ts';
 import type { LabSpec } from './cluster/spec.ts';
@@ -100,6 +100,9 @@ export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOpt
   const hurry = signal.aborted;
   const { pcaps, ...measured } = await session.close({ hurry });
   const logs = await collectLogs(lab, spec.stack.logFiles, { hurry });
+  const outages = played.opened?.inspector.inspections ?? [];
+  if (outages.length > 0 || hasFailure(journal.events))
+    for (const [path, text] of await collectApplicationLogs(lab, signal, healthy?.logs)) logs.set(path, text);
 
   // 6. Put the facts on one clock, and save them before anything is explained.
   const material: RunMaterial = {
@@ -112,10 +115,7 @@ export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOpt
     broken: abort?.reason ?? null,
     blow: faultDelay,
     earlier,
-    inspections: {
-      healthy: healthy?.inspection ?? null,
-      outages: played.opened?.inspector.inspections ?? [],
-    },
+    inspections: { healthy: healthy?.inspection ?? null, outages },
     hostFacts: session.readHostFacts(),
     stage: played.opened?.result ?? { windows: [], faults: [], expectedActive: '' },
     logs,

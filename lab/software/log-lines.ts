@@ -15,6 +15,7 @@ export interface Quote {
   isExitReason?: boolean;
   /** How often this line occurs in the period that was searched. There may be more occurrences after it. */
   times: number;
+  /** -Infinity for a line from before the run. */
   atMs?: number;
 }
 
@@ -46,7 +47,7 @@ export function reasonOf(line: LogLine): Quote {
   const plain = message
     .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
     // nginx adds its own time and process, and the whole request.
-    .replace(/^[\d/: ]+\[\w+\] \d+#\d+: (?:\*\d+ )?|, client: \S+, server: .*/g, '')
+    .replace(/^[\d/: ]*\[\w+\] \d+#\d+: (?:\*\d+ )?|, client: \S+, server: .*/g, '')
     // This is how rsyslog writes a line break.
     .replaceAll('#012', '; ');
   const text = withoutSecrets(withoutPacemakerMarks(plain).replace(/ {2,}/g, ' '));
@@ -55,11 +56,18 @@ export function reasonOf(line: LogLine): Quote {
 }
 
 /**
- * Returns 0 for an exit reason, 1 for an error, 2 for a warning or a problem without a level, and 3 for
+ * Returns 0 for an exit reason, 0.5 for an application's error, 1 for any other error, 2 for a warning or a problem without a level, and 3 for
  * anything else.
  */
-function severityOf(line: LogLine, { isTrouble, isExitReason }: Quote): number {
+function severityOf(line: LogLine, { isTrouble, isExitReason, program }: Quote): number {
   if (isExitReason === true) return 0;
+  // An application knows better than its agent why it gives up.
+  if (
+    isTrouble &&
+    isLogFile(program) &&
+    /\b(?:fatal|panic|emerg|error)\b/i.test(line.text.slice(program.length))
+  )
+    return 0.5;
   const level = /^(?:[^\s:]+: )*?(info|debug|warn(?:ing)?|error|crit|emerg): /i
     .exec(line.text)?.[1]
     ?.toLowerCase();
@@ -77,8 +85,11 @@ function originRankOf(line: LogLine, isOwn: boolean): number {
   return line.source === 'kernel' ? 2 : 1;
 }
 
+/** Returns true for the program of a line from an application's own log file, which is the path of that file. */
+export const isLogFile = (program: string): boolean => /^\/[^()]+$/.test(program);
+
 /** The lines of a resource agent begin with its type and the id of its resource. */
-const isAgentLine = (text: string): boolean =>
+export const isAgentLine = (text: string): boolean =>
   /^[\w/.-]+\((?!default\))/.test(text) || isAboutOperation(text);
 
 /**
@@ -98,7 +109,9 @@ export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?
       ? exitReasonQuote(line)
       : { ...reasonOf(line), atMs: line.atMs };
     const { node, program, text, isExitReason = false } = quote;
-    const isOwn = resource !== undefined && (isExitReason || isAboutResource(resource, program, text));
+    const isOwn =
+      resource !== undefined &&
+      (isExitReason || isLogFile(program) || isAboutResource(resource, program, text));
     if (resource !== undefined && !isOwn && isAgentLine(`${program} ${text}`.trim())) continue;
     const known = found.get(withoutNumbers(text))?.quote;
     if (known === undefined)

@@ -1,8 +1,8 @@
 import { groupBy } from '../util/group-by.ts';
 import { withoutSecrets } from '../util/text/secrets.ts';
 import { withDetails } from './event-details.ts';
-import { withoutNumbers } from './log-lines.ts';
-import type { RunRecord } from '../results/record.ts';
+import { templateOf, withoutNumbers } from './log-lines.ts';
+import type { HealthyLine, RunRecord } from '../results/record.ts';
 import type { TimelineEvent } from '../results/events/timeline.ts';
 import { highest } from '../results/figures.ts';
 import { parseLog, type LogLine } from './syslog.ts';
@@ -17,21 +17,42 @@ const maxLines = 5000;
 export const isLog = (file: string): boolean =>
   /^nodes\/\w[\w.-]*\/(?!console|pacemaker)[\w.-]*log$/.test(file);
 
+/** A record keeps at most this many lines of the healthy cluster. */
+const maxHealthyLines = 300;
+
 /**
- * Returns the lines of a run that a report may need, apart from lines that are already events.
+ * Returns the lines of a run that a report may need, apart from lines that are already events, and the
+ * problems that were logged before the run.
  * @param logs texts by their paths, `nodes/<node>/…`; the logs of one node may overlap
  * @param timeBeforeRun returns the (negative) time on the run's clock of a line that was logged before the
  *   run began
  */
-export function runLogsOf(
+export function logsOfRun(
   run: Pick<RunRecord, 'events' | 'durationMs'>,
   logs: readonly (readonly [file: string, log: string])[],
   timeBeforeRun: (line: LogLine) => number | undefined = () => undefined,
-): TimelineEvent[] {
+): { logs: TimelineEvent[]; healthyLogs: HealthyLine[] } {
   const lines = logs.flatMap(([file, log]) => parseLog(file.split('/')[1] ?? '', log));
   const distinct = [...new Map(lines.map((line) => [`${line.atMs} ${keyOf(line)}`, line])).values()];
-  return notableLines(run, distinct, clockOffsets(distinct, run.events, timeBeforeRun));
+  const offsetOf = clockOffsets(distinct, run.events, timeBeforeRun);
+  const earlier = distinct.filter((line) => line.atMs + offsetOf(line) < 0);
+  return { logs: notableLines(run, distinct, offsetOf), healthyLogs: healthyLinesOf(earlier) };
 }
+
+export const runLogsOf = (...parts: Parameters<typeof logsOfRun>): TimelineEvent[] =>
+  logsOfRun(...parts).logs;
+
+/** Returns the last line for each kind of problem on each node. */
+export function healthyLinesOf(lines: readonly LogLine[]): HealthyLine[] {
+  const byKind = new Map(
+    lines.filter(reportsTrouble).map((line) => [`${line.node} ${templateOf(line.text)}`, line]),
+  );
+  return [...byKind.values()]
+    .slice(-maxHealthyLines)
+    .map(({ node = '', text }) => ({ node, text: withinLimits(text) }));
+}
+
+const withinLimits = (text: string): string => withoutSecrets(text.slice(0, 4000)).slice(0, 400);
 
 /**
  * Returns the lines that show something, or report trouble or progress, within the limits of a record.
@@ -63,7 +84,7 @@ export function notableLines(
       return (counts.get(withoutNumbers(text)) ?? 0) <= maxSimilarLines;
     })
     .slice(0, maxLines)
-    .map((line) => ({ ...line, text: withoutSecrets(line.text.slice(0, 4000)).slice(0, 400) }));
+    .map((line) => ({ ...line, text: withinLimits(line.text) }));
 }
 
 /**

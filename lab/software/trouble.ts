@@ -3,7 +3,7 @@ import { wordings } from './programs.ts';
 
 /** Words that indicate a problem in any program's log. */
 const trouble = anyOf(
-  /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|fail(?:s|ed|ure|ing)?|fault|abort\w*|kill(?:ed|ing))\b/,
+  /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|panic|fail(?:s|ed|ure|ing)?|fault|abort\w*|kill(?:ed|ing))\b/,
   /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad|mismatch\w*|incompatible|broken|unsafe)\b/,
   /\b(?:missing|not (?:found|set|running|installed|configured)|no such|no space|is down|dead|corrupt\w*|read-only)\b/,
   /\b(?:timed[ _]out|(?<!-)timeout|does not (?:match|exist)|expired|busy|in use|held|locked|blocked|waiting for|split-brain)\b/,
@@ -21,8 +21,8 @@ export const isFromManager = ({ text }: Pick<LogLine, 'text'>): boolean =>
   wordings.some(({ managerLine }) => managerLine?.test(text));
 
 export function reportsTrouble({ text }: Pick<LogLine, 'text'>): boolean {
-  // An agent's line begins with the id of its resource, which may be any word.
-  return trouble.test(text.replace(/^\S+\(\S+\): /, '')) && !noise.test(text);
+  // A line may begin with the id of a resource or the path of a log file, which may have any word.
+  return trouble.test(text.replace(/^(?:\S+\(\S+\)|\/\S+): /, '')) && !noise.test(text);
 }
 
 /** Returns true if a line is from an agent or a service, whose progress may explain a wait. */

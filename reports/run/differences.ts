@@ -25,12 +25,14 @@ export interface InspectionView {
  * How each topic is introduced if a line is added, and if one is missing. The topics that most often matter
  * come first.
  */
-const labels: Record<Exclude<Topic, 'path'>, readonly [added: string, missing: string]> = {
+const labels: Record<Exclude<Topic, 'path' | 'holder'>, readonly [added: string, missing: string]> = {
   cib: ['new in the CIB', 'gone from the CIB'],
   firewall: ['new firewall rule', 'firewall rule gone'],
   route: ['new route', 'route gone'],
   neighbour: ['new ARP entry', 'ARP entry gone'],
   hosts: ['new in /etc/hosts', 'gone from /etc/hosts'],
+  edit: ['changed', 'changed'],
+  'enabled-unit': ['units now enabled', 'units no longer enabled'],
   file: ['changed files', 'changed files'],
   export: ['new export', 'export missing'],
   mount: ['new mount', 'mount missing'],
@@ -49,7 +51,14 @@ const labels: Record<Exclude<Topic, 'path'>, readonly [added: string, missing: s
 };
 
 /** The lines of these topics are short, and share a row. */
-const listedTopics: readonly Topic[] = ['file', 'unit', 'failed-unit', 'listening', 'process'];
+const listedTopics: readonly Topic[] = [
+  'file',
+  'unit',
+  'enabled-unit',
+  'failed-unit',
+  'listening',
+  'process',
+];
 const maxListed = 8;
 
 const notKnown = 'not known';
@@ -73,6 +82,9 @@ const topicNames: Record<Topic, string> = {
   process: 'processes',
   disk: 'suspended disks',
   drbd: 'DRBD',
+  'enabled-unit': 'enabled units',
+  edit: 'changed lines',
+  holder: 'what holds the mounts',
   cib: 'the CIB',
   failure: 'failed actions',
   fencing: 'fencing',
@@ -100,7 +112,7 @@ function mainInspectionOf(record: RunRecord): OutageInspection | undefined {
 
 function rowsOf(differences: readonly Difference[]): InspectionView['rows'] {
   return Object.entries(labels).flatMap(([topic, [added, missing]]) => {
-    const ofTopic = differences.filter((each) => each.topic === topic);
+    const ofTopic = differences.filter((each) => each.topic === topic && !isToldBetter(each, differences));
     return [...groupBy(ofTopic, ({ machine, change }) => `${machine} ${change}`).values()].flatMap((same) => {
       const { machine = 'cluster', change } = same[0];
       const lines = same.map(({ line }) => line);
@@ -108,6 +120,16 @@ function rowsOf(differences: readonly Difference[]): InspectionView['rows'] {
       return texts.map((text) => ({ machine, what: change === 'added' ? added : missing, text }));
     });
   });
+}
+
+/** The changed lines of a file say more than its name, and an enabled unit more than its links. */
+function isToldBetter({ machine, topic, line }: Difference, all: readonly Difference[]): boolean {
+  const linesOf = (wanted: Topic): string[] =>
+    all.filter((each) => each.machine === machine && each.topic === wanted).map((each) => each.line);
+  if (topic !== 'file' && topic !== 'edit') return false;
+  const unit = /\.(?:wants|requires)\/([^:]+)/.exec(line)?.[1];
+  if (unit !== undefined && linesOf('enabled-unit').includes(unit)) return true;
+  return topic === 'file' && linesOf('edit').some((edit) => edit.startsWith(`${line}: `));
 }
 
 /** Names what could not be compared, so that it is not taken for unchanged. */
@@ -135,7 +157,7 @@ function subjectOf({ machine, topics, isOfHealthy }: NotKnown): string {
 }
 
 /**
- * Renders the differences. With `maxRows`, each difference is cut to one line, and the rest is left to
+ * Renders the differences. With `maxRows`, each difference is cut to one line, or two for a file, and the rest is left to
  * `lab explain`. A reason is never cut.
  */
 export function differenceLines(
@@ -149,8 +171,10 @@ export function differenceLines(
   const machineWidth = Math.max(...shown.map(({ machine }) => machine.length));
   const lines = shown.flatMap(({ machine, what, text }) => {
     const lead = `  ${printable(machine).padEnd(machineWidth)}  `;
-    const [first = '', ...rest] = hanging(lead, `${what}: ${text}`, width - 2);
-    return maxRows === Infinity || what === notKnown || rest.length === 0 ? [first, ...rest] : `${first} …`;
+    const all = hanging(lead, `${what}: ${text}`, width - 2);
+    const maxLines = what === labels.edit[0] ? 2 : 1;
+    if (maxRows === Infinity || what === notKnown || all.length <= maxLines) return all;
+    return [...all.slice(0, maxLines - 1), `${all[maxLines - 1]} …`];
   });
   return [paint('bold', title), ...lines, ...moreLines(rows.slice(shown.length))];
 }

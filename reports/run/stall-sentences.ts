@@ -59,6 +59,7 @@ export function stallSentences(record: RunRecord): string[] {
   const sameCause = main.causes.length > 0 && others.every((each) => keysOf(each) === keysOf(main));
   return [
     `${subjectOf([main])}${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause(main, record)}.`,
+    ...evidenceSentences(main),
     ...(main.open && !hasSteppedIn(main) ? ['They are still stalled at the end of the run.'] : []),
     ...(others.length === 0
       ? []
@@ -66,6 +67,15 @@ export function stallSentences(record: RunRecord): string[] {
           `${subjectOf(others)}${toOthers} also stall for ${clauses(others)}${sameCause ? ', for the same reason' : ''}.`,
         ]),
   ];
+}
+
+function evidenceSentences({ evidence: { obstacle, line }, startMs }: Outage): string[] {
+  if (obstacle !== undefined) return [`The likeliest evidence: ${obstacle}.`];
+  if (line === undefined) return [];
+  const earlierSeconds = (startMs - (line.atMs ?? startMs)) / 1000;
+  const earlier =
+    earlierSeconds === Infinity ? ' before the run' : ` ${shortSeconds(earlierSeconds)} earlier`;
+  return [`The likeliest evidence: ${line.node} logged “${line.text}”${earlierSeconds > 5 ? earlier : ''}.`];
 }
 
 /**

@@ -108,7 +108,8 @@ export function rowsOf(story: readonly StoryLine[], zeroMs: number): StoryRow[] 
   const quoted = ({ node, program, text, times, atMs }: Quote, row: StoryLine): string => {
     const source = row.category === 'trigger' ? '' : [node, program].filter(Boolean).join(' ');
     const needsOwnTime = atMs !== undefined && Math.abs(atMs - row.atMs) >= longWaitMs;
-    const note = times > 1 ? ` (${times}+ times)` : needsOwnTime ? ` (at ${at(atMs).toFixed(1)} s)` : '';
+    const when = atMs === -Infinity ? 'before the run' : `at ${at(atMs ?? 0).toFixed(1)} s`;
+    const note = times > 1 ? ` (${times}+ times)` : needsOwnTime ? ` (${when})` : '';
     return (source && `${source}: `) + text + note;
   };
   const byTopic = groupBy(story, topicOf);

@@ -1,4 +1,6 @@
-import { isAboutResource, reasonOf, type Quote } from '../../software/log-lines.ts';
+import { isAboutResource, isLogFile, reasonOf, templateOf, type Quote } from '../../software/log-lines.ts';
+import { reportsTrouble } from '../../software/trouble.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { isPrimary } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { after, between, type Pattern } from './events.ts';
@@ -91,27 +93,42 @@ export function actionInWords({ operation, resource, server }: Action): string {
  */
 export function quotesOfAction(action: Action, run: Run): Quote[] {
   const { fromMs, toMs, server, resource, hasFailed } = action;
-  const all = quotesOf(run, { fromMs, toMs: toMs + 100 }, { server, resource });
+  const overcome = overcomeProblemsOf(action, run);
+  const all = quotesOf(run, { fromMs, toMs: toMs + 100 }, { server, resource, without: overcome });
   if (hasFailed || all.some(({ isTrouble }) => isTrouble)) return all;
   const early = quotesOf(run, { fromMs, toMs: toMs - 1000 }, { server, resource });
   return early.length === 0 ? all : early;
+}
+
+/**
+ * Returns the problems that an agent logged once, and then continued with its next step. They are not what it
+ * was waiting for when it timed out.
+ */
+function overcomeProblemsOf(action: Action, run: Run): TimelineEvent[] {
+  if (action.end?.timedOut !== true) return [];
+  const ofAgent = ownLinesOf(action, run).filter((line) => !isLogFile(reasonOf(line).program));
+  const kinds = [...groupBy(ofAgent, ({ text }) => templateOf(text)).values()];
+  const lastStep = kinds.findLastIndex(([first]) => !reportsTrouble(first));
+  return kinds.filter((same, n) => n < lastStep && same.length === 1 && reportsTrouble(same[0])).flat();
 }
 
 /** Returns the lines that a resource's agent or program logged during an action. */
 export function ownLinesOf({ fromMs, toMs, server, resource }: Action, run: Run): TimelineEvent[] {
   return between(run, fromMs, toMs, { kind: 'log', node: server }).filter((line) => {
     const { program, text } = reasonOf(line);
-    return isAboutResource(resource, program, text);
+    return isLogFile(program) || isAboutResource(resource, program, text);
   });
 }
 
 /**
- * Returns what the agent of a resource gave as the reason. A line that it repeats usually says what it is
- * waiting for.
+ * Returns what a resource's program or agent gave as the reason. A line that an agent repeats usually says what
+ * it is waiting for.
  */
 export function reasonAmong(quotes: readonly Quote[], resource: string): string | undefined {
   const own = quotes.filter(
     ({ program, text, isExitReason }) => isExitReason === true || isAboutResource(resource, program, text),
   );
+  const [first] = quotes;
+  if (first?.isTrouble === true && isLogFile(first.program)) return first.text;
   return (own.find(({ times }) => times > 2) ?? own[0])?.text;
 }

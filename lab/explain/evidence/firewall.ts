@@ -47,6 +47,21 @@ export function blocks(rule: string, packet: Packet, rules: readonly string[] = 
     );
 }
 
+/**
+ * Returns true for a rule that drops or rejects packets, unless lab can tell that it spares this one. In legacy
+ * notation, it must name the packet's destination or port.
+ */
+export function mayBlock(rule: string, packet: Packet): boolean {
+  if (/^-[AP] /.test(rule)) {
+    const names = [...packet.destinations, ...(packet.destinationPorts ?? [])].map(String);
+    return / -j (?:DROP|REJECT)\b/.test(rule) && rule.split(/[ ,/]/).some((word) => names.includes(word));
+  }
+  const { hook, conditions, verdict } = partsOf(rule.replace(/^chain \S+:/, 'input:'));
+  return (
+    ['prerouting', 'input'].includes(hook) && isBlocking(verdict) && matchOf(conditions, packet) !== false
+  );
+}
+
 function matchOf(conditions: string, packet: Packet): Match {
   const pairs = [...conditions.matchAll(condition)];
   const results = pairs.map(([, field = '', values = '']) =>

@@ -89,6 +89,9 @@ function isMeaningless(
       const isLost = server in healthy.machines && !(server in now.machines);
       return line.startsWith('property cluster-name=') || (change === 'missing' && isLost);
     }
+    case 'holder':
+      // A disk in use always has holders. They only matter when it cannot be unmounted.
+      return true;
     case 'unit':
       // The healthy servers have not booted since they were set up, so they also run units that no boot
       // starts. If the service needs such a unit, it shows as a missing port or a failed unit.

@@ -64,9 +64,12 @@ export function notKnownAt(now: OutageInspection, healthy: Inspection, run: Run)
   return [...notKnownOf(undefined, clusterOf(now), clusterOf(healthy), asked), ...ofMachines];
 }
 
+const newerTopics: readonly Topic[] = ['enabled-unit', 'edit', 'holder'];
+
 function olderTopicsOf(isServer: boolean): Topic[] {
   return Topic.options.filter(
-    (topic) => !pacemakerTopics.includes(topic) && (isServer || !serverTopics.includes(topic)),
+    (topic) =>
+      ![...pacemakerTopics, ...newerTopics].includes(topic) && (isServer || !serverTopics.includes(topic)),
   );
 }
 

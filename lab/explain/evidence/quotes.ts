@@ -1,5 +1,8 @@
-import { reasonsIn, type Quote } from '../../software/log-lines.ts';
+import { isAboutResource, reasonOf, reasonsIn, type Quote } from '../../software/log-lines.ts';
+import { isResultFor } from '../../software/pacemaker/log.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { between, matches, type Pattern } from './events.ts';
+import { isAboutLostPeer, wasLoggedWhenHealthy } from './routine.ts';
 import type { Run } from './run.ts';
 import { stateAt, type Span } from './states.ts';
 import { isAbout, type Topic } from '../../software/programs.ts';
@@ -15,12 +18,10 @@ interface QuoteFilter {
   /** Takes only the lines about one of these topics. */
   about?: readonly Topic[];
   source?: 'kernel';
+  without?: readonly TimelineEvent[];
 }
 
 const maxQuotes = 6;
-
-/** Lines about the cluster manager's own communication never explain the problem of a resource. */
-const links: readonly Topic[] = ['corosync-links', 'heartbeat-links'];
 
 /** Events of other kinds, and lines with these labels, get their own rows in a story. */
 const quotedKinds: Pattern = {
@@ -29,14 +30,25 @@ const quotedKinds: Pattern = {
 const toldElsewhere: Pattern = { shows: ['barred', 'fault-state', 'failure-expired', 'to-be-fenced'] };
 
 /** Returns what the servers logged about problems in a span of time, with the most telling line first. */
-export function quotesOf(run: Run, { fromMs, toMs }: Span, filter: QuoteFilter = {}): Quote[] {
-  const { server, resource, about, source } = filter;
+export function quotesOf(run: Run, span: Span, filter: QuoteFilter = {}): Quote[] {
+  return reasonsIn(quotableLines(run, span, filter), maxQuotes, filter.resource);
+}
+
+export function quotableLines(run: Run, { fromMs, toMs }: Span, filter: QuoteFilter = {}): TimelineEvent[] {
+  const { server, resource, about, source, without = [] } = filter;
   const node = server ?? Object.keys(stateAt(run, Infinity).servers);
-  const lines = between(run, fromMs, toMs, { source: source ?? ['cluster', 'kernel'], node })
-    .filter((line) => matches(line, quotedKinds) && !matches(line, toldElsewhere))
+  return between(run, fromMs, toMs, { source: source ?? ['cluster', 'kernel'], node })
+    .filter((line) => matches(line, quotedKinds) && !matches(line, toldElsewhere) && !without.includes(line))
     .filter((line) => about === undefined || isAbout(line, about))
-    .filter((line) => resource === undefined || !isAbout(line, links));
-  return reasonsIn(lines, maxQuotes, resource);
+    .filter((line) => resource === undefined || !isRoutineBeside(resource, line, run));
+}
+
+/** A resource's own problem counts even if the healthy cluster had it. That of another program does not. */
+function isRoutineBeside(resource: string, line: TimelineEvent, run: Run): boolean {
+  if (isAboutLostPeer(line)) return true;
+  const { program, text } = reasonOf(line);
+  const isOwn = isAboutResource(resource, program, text) || isResultFor(resource, line.text);
+  return !isOwn && wasLoggedWhenHealthy(line, run);
 }
 
 /** Returns the span from `beforeMs` before a moment to `afterMs` after it. */

@@ -9,7 +9,7 @@ import { withMachineNames } from '../../software/pacemaker/log.ts';
 /** The facts of a run that an explanation may use. */
 export interface Run extends Pick<
   RunRecord,
-  'settings' | 'twin' | 'clients' | 'cluster' | 'inspections' | 'measurement'
+  'settings' | 'twin' | 'clients' | 'cluster' | 'inspections' | 'measurement' | 'healthyLogs'
 > {
   /** The events and the additional log lines, in order of time. */
   events: readonly TimelineEvent[];
@@ -36,7 +36,7 @@ function foreignSubjects(service: ServiceFacts | undefined, others: readonly Ser
 }
 
 function buildRun(record: RunRecord, foreign: readonly string[]): Run {
-  const { settings, twin, clients, cluster, inspections, measurement } = record;
+  const { settings, twin, clients, cluster, inspections, measurement, healthyLogs } = record;
   const isOwn = ({ subject = '' }: TimelineEvent): boolean => !foreign.includes(subject);
   // This version of lab may know more log lines than the one that recorded the run.
   const lines = [...record.events, ...(record.logs ?? [])]
@@ -46,5 +46,5 @@ function buildRun(record: RunRecord, foreign: readonly string[]): Run {
     (a, b) => a.atMs - b.atMs,
   );
   const history = historyOf({ events: record.events.filter(isOwn) });
-  return { settings, twin, clients, cluster, inspections, measurement, events, history };
+  return { settings, twin, clients, cluster, inspections, measurement, healthyLogs, events, history };
 }

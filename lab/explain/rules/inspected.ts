@@ -10,9 +10,9 @@ import {
   differencesAt,
   inspectionsDuring,
   isComparable,
-  isOnEveryServer,
   type Difference,
 } from '../evidence/inspections.ts';
+import { isReadOnly, serviceMountPoints } from '../evidence/obstacles.ts';
 import type { Stall } from '../evidence/stall.ts';
 import type { Span } from '../evidence/states.ts';
 import { quietSpansOf } from './rejected-clients.ts';
@@ -273,12 +273,7 @@ export const unwritableFileSystem = ruleFor((look, { inspections }) => {
   const { server } = look;
   const healthy: Inspection = inspections?.healthy ?? { machines: {} };
   const fieldsOf = (line: string): string[] => line.split(' ');
-  // The file systems of the service are those that move with it.
-  const mountPoints = Object.values(healthy.machines)
-    .flatMap(({ mount = [] }) => mount)
-    .filter((line) => line.startsWith('/dev/drbd') || !isOnEveryServer(line, 'mount', healthy))
-    .map((line) => fieldsOf(line)[1])
-    .filter((path) => !/^\/(?:boot\b.*)?$/.test(path ?? ''));
+  const mountPoints = serviceMountPoints(healthy);
   const errorExcept = (other: RegExp): string | undefined =>
     look.errors.find((each) => !unrelatedError.test(each) && !other.test(each));
   const full = linesOf(look, server, 'full').find((each) => mountPoints.includes(each));
@@ -288,10 +283,7 @@ export const unwritableFileSystem = ruleFor((look, { inspections }) => {
     return `${full} on ${server} is full, and writes fail with ${whenFull}`;
   const readOnly = linesOf(look, server, 'mount')
     .map(fieldsOf)
-    .find(
-      ([, path, , options = '']) =>
-        mountPoints.includes(path) && /(?:^|,)(?:emergency_)?ro(?:,|$)/.test(options),
-    );
+    .find(([, path = '', , options = '']) => mountPoints.includes(path) && isReadOnly(options));
   return (
     readOnly &&
     whenReadOnly &&

@@ -69,7 +69,7 @@ function trackedBy({ node, atMs }: TimelineEvent, stall: Stall): string | undefi
   return settingsOf(stall, [`${script}.rise`, `${script}.interval`]);
 }
 
-/** A new master has not started the service. keepalived does not log what its notify script does. */
+/** A new master has not started the service. keepalived itself does not log what its notify script does. */
 export function masterDoesNotServe(stall: Stall): Claim[] {
   return during(stall, { kind: 'became-master' }).flatMap(({ node: server = '', atMs: fromMs }) => {
     const toMs = nextMs(stall, fromMs, {

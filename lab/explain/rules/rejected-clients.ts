@@ -3,8 +3,7 @@ import { hasAddress, runningServers, type ClusterState } from '../../results/sta
 import { groupBy } from '../../util/group-by.ts';
 import type { Claim } from '../claim.ts';
 import { failedWritesIn, isServerError, othersWrite, retriesIn } from '../evidence/attempts.ts';
-import { before, between, lastTriggerMs, longWaitMs, managerActivity, nextMs } from '../evidence/events.ts';
-import { quotesOf } from '../evidence/quotes.ts';
+import { before, between, longWaitMs, managerActivity, nextMs } from '../evidence/events.ts';
 import type { Stall } from '../evidence/stall.ts';
 import { hasService, idleSpans, lengthOf, spansWhere, type Span } from '../evidence/states.ts';
 
@@ -93,8 +92,6 @@ function symptom(
   if (lastMs - firstMs < longWaitMs) return [];
   const fromMs = firstMs - span.fromMs < longWaitMs ? span.fromMs : firstMs;
   const toMs = span.toMs - lastMs < longWaitMs ? span.toMs : lastMs;
-  const sinceMs = Math.max(lastTriggerMs(stall, fromMs + 1), fromMs - longWaitMs);
-  const quotes = quotesOf(stall, { fromMs: sinceMs, toMs }, { server });
   return lengthOf({ fromMs, toMs }) > 0
     ? [
         {
@@ -103,7 +100,6 @@ function symptom(
           strength: 'symptom',
           because,
           server,
-          quotes,
           setting: whyNoReaction(server, { fromMs, toMs }, stall),
         },
       ]

@@ -10,6 +10,7 @@ import {
   type Action,
 } from '../evidence/actions.ts';
 import { between, lastMs, longWaitMs, nextMs } from '../evidence/events.ts';
+import { holdersClause } from '../evidence/holders.ts';
 import { endOfWorkMs, progress, wasAwaited, wasRepairedDuring } from '../evidence/progress.ts';
 import {
   assignment,
@@ -55,7 +56,7 @@ export function slowAction(stall: Stall): Claim[] {
       const took = end === undefined ? 'does not end' : `takes ${inSeconds(toMs - fromMs)}`;
       // heartbeat asks for the status of a resource before it starts it, and does not log that.
       const isBlurred = end?.kind === 'resource-starting';
-      const because = `${actionInWords(action)}${isBlurred ? `, with the status check of ${end.subject} after it,` : ''} ${took}`;
+      const because = `${actionInWords(action)}${isBlurred ? `, with the status check of ${end.subject} after it,` : ''} ${took}${holdersClause(action, stall)}`;
       const reason = reasonAmong(quotes, resource);
       const isRoutine = end !== undefined && lengthOf(action) < verySlowMs;
       return {
@@ -98,7 +99,7 @@ export function failedAction(stall: Stall): Claim[] {
         quotes.filter(({ isTrouble }) => isTrouble || lengthOf(action) >= longWaitMs),
         resource,
       );
-      const because = `${actionInWords(action)} ${end?.timedOut === true ? 'times out' : 'fails'}`;
+      const because = `${actionInWords(action)} ${end?.timedOut === true ? 'times out' : 'fails'}${holdersClause(action, stall)}`;
       const claim = {
         strength: 'stated',
         because,
@@ -204,7 +205,7 @@ function timeoutAdvice(action: Action, stall: Stall): Advice | undefined {
   const what = actionInWords(action);
   const evidence = progressOf(action, stall);
   if (evidence === undefined)
-    return { change: `Nothing shows that ${what} made progress. Find what held it up.` };
+    return { change: `Nothing shows that ${what} made progress, so more time may not help.` };
   const sign =
     'line' in evidence
       ? `it was still making progress (“${evidence.line.text}”)`

@@ -6,6 +6,8 @@ import { begunMsOf, between, faultOrCommand, longWaitMs, managerActivity } from 
 import { quotesOf } from '../evidence/quotes.ts';
 import { clockErrorMs, type Stall } from '../evidence/stall.ts';
 import { lengthOf, servingAt, type Span } from '../evidence/states.ts';
+import { tellingLines } from '../evidence/telling-lines.ts';
+import { mysteryOfSpan, mysteryOfSymptom } from '../likeliest-evidence.ts';
 import { isTrouble, type StoryLine } from './story-line.ts';
 
 /** A cause that owns less time than this gets no line. */
@@ -33,7 +35,10 @@ export function storyOf(
       : undefined;
   const end: StoryLine = { atMs: stall.endMs, text: endText, category: 'step', setting: clientTimer };
   const withOrigin = origin === undefined ? [...happenings] : withCause([...happenings], origin, stall);
-  const told = notableCauses(divided).reduce((lines, cause) => withCause(lines, cause, stall), withOrigin);
+  const told = notableCauses(divided).reduce(
+    (lines, cause) => withCause(lines, withTellingLines(cause, stall, repairMs), stall),
+    withOrigin,
+  );
   const unexplained = unexplainedSpans(divided, repairMs).map((span) => unexplainedLine(span, stall));
   return withNeededSteps([...told, ...unexplained, end].sort((a, b) => a.atMs - b.atMs));
 }
@@ -55,6 +60,14 @@ function notableCauses({ parts }: DividedStall): Cause[] {
     if (cause.strength !== 'step') return ownedMs >= shortestMs || cause.id === 'failed-action';
     return ownedMs >= notableStepMs && !isClientPhase(cause.phase ?? '') && cause.id === 'takeover-step';
   });
+}
+
+/** For a symptom, the problems that are new come first. */
+function withTellingLines(cause: Cause, stall: Stall, repairMs: number): Cause {
+  if (cause.strength !== 'symptom') return cause;
+  const telling = tellingLines(stall, mysteryOfSymptom(cause, stall, repairMs));
+  const others = (cause.quotes ?? []).filter(({ text }) => telling.every((each) => each.text !== text));
+  return { ...cause, quotes: [...telling, ...others] };
 }
 
 function withCause(lines: StoryLine[], cause: Cause, stall: Stall): StoryLine[] {
@@ -98,7 +111,7 @@ function unexplainedLine(span: Span, stall: Stall): StoryLine {
   // A command or a fault just before the wait may have logged something.
   const [trigger] = between(stall, fromMs - 2 * longWaitMs, fromMs + 1, faultOrCommand);
   const logged = { fromMs: trigger === undefined ? fromMs : begunMsOf(stall, trigger), toMs };
-  const problems = quotesOf(stall, logged);
+  const problems = tellingLines(stall, mysteryOfSpan(span, stall));
   const isIdle = between(stall, fromMs + longWaitMs, toMs - 1000, managerActivity).length === 0;
   const quotes =
     problems.length === 0 && isIdle && trigger !== undefined

@@ -2,6 +2,7 @@ import { inSeconds } from '../../results/figures.ts';
 import { reasonOf } from '../../software/log-lines.ts';
 import { actionInWords, actionsOf, quotesOfAction, type Action } from '../evidence/actions.ts';
 import { before, longWaitMs, managerActivity, nextMs } from '../evidence/events.ts';
+import { holdersClause } from '../evidence/holders.ts';
 import { around, quotesOf } from '../evidence/quotes.ts';
 import type { Run } from '../evidence/run.ts';
 import { settingOf } from '../evidence/settings.ts';
@@ -24,7 +25,7 @@ function beginning({ fromMs, begun, server, operation, resource, end }: Action):
 function ending(action: Action, run: Run): [StoryLine] | undefined {
   const { toMs: atMs, end: event, resource, hasFailed, isStop } = action;
   if (hasFailed) {
-    const text = `${actionInWords(action)} ${event?.timedOut === true ? 'times out' : 'fails'}`;
+    const text = `${actionInWords(action)} ${event?.timedOut === true ? 'times out' : 'fails'}${holdersClause(action, run)}`;
     return [
       {
         atMs,

@@ -1,6 +1,9 @@
 import { z } from 'zod';
 
-/** What an inspection reads. `path` is the kernel's choice of a route between a client and the service. */
+/**
+ * What an inspection reads. `path` is the kernel's choice of a route between a client and the service. `edit`
+ * has the changed lines of files, and `holder` what keeps each mounted disk busy.
+ */
 export const Topic = z.enum([
   // on every machine
   'address',
@@ -22,6 +25,9 @@ export const Topic = z.enum([
   'process',
   'disk',
   'drbd',
+  'enabled-unit',
+  'edit',
+  'holder',
   // from Pacemaker
   'cib',
   'failure',

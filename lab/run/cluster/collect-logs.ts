@@ -1,5 +1,8 @@
 import type { Lab } from '../../provider.ts';
-import { messageOf } from '../../util/errors.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { applicationLogFiles, noApplicationLogs } from '../inspection/application-logs.ts';
+import { readLogsOfServers } from '../inspection/inspect-lab.ts';
+import { InterruptedError, ignoring, messageOf } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 const keptBytes = 2_000_000;
@@ -34,4 +37,23 @@ export async function collectLogs(
     }),
   );
   return files;
+}
+
+/**
+ * Returns what the applications on the servers have logged in their own files, by paths below the folder of
+ * the run.
+ * @param logs what has been read already
+ */
+export async function collectApplicationLogs(
+  lab: Lab,
+  signal: AbortSignal,
+  logs = noApplicationLogs(),
+): Promise<[path: string, text: string][]> {
+  if (!signal.aborted) await readLogsOfServers(lab, logs, { signal }).catch(ignoring(InterruptedError));
+  return applicationLogFiles(logs);
+}
+
+/** Returns true if something has failed that an application may have commented on. */
+export function hasFailure(events: readonly TimelineEvent[]): boolean {
+  return events.some(({ kind, shows = '' }) => kind === 'resource-failed' || shows.endsWith('-failed'));
 }

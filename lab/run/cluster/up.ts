@@ -22,7 +22,7 @@ import type { Health } from '../../stack.ts';
 import { unlessBroken } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/time/wait.ts';
 import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
-import { collectLogs } from './collect-logs.ts';
+import { collectApplicationLogs, collectLogs } from './collect-logs.ts';
 import { inspectedClusterOf } from './cluster-facts.ts';
 import {
   healthyFile,
@@ -239,6 +239,7 @@ async function withLogs(
   let failure = error;
   try {
     const files = await collectLogs(lab, spec.stack.logFiles, { hurry: signal.aborted });
+    for (const [path, text] of await collectApplicationLogs(lab, signal)) files.set(path, text);
     if (!signal.aborted) failure = await withLogQuotes(error, files, watch);
     await onFailedLogs?.(files);
     const folder = failedLogsDirectory(spec.home, spec.name);

@@ -6,19 +6,24 @@ import { LabError, ignoring } from '../../util/errors.ts';
 import { readOrEmpty, replaceFile } from '../../util/files/files.ts';
 import { hostWork } from '../../util/time/lab-clock.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
+import { ApplicationLogs, noApplicationLogs, readApplicationLogs } from './application-logs.ts';
+import { Files, editsOf, isFailed, readFiles } from './file-edits.ts';
 import { askPacemaker } from './ask-pacemaker.ts';
 import { ask, notAsked, questionsFor } from './inspect-machines.ts';
-import type { InspectedMachine } from './replies.ts';
+import { findingsOf, type Findings, type InspectedMachine } from './replies.ts';
 
 /** The file in the folder of a lab that keeps the inspection of the healthy cluster. */
 export const healthyFile = 'inspection.json';
 
 const HealthyInspection = z.strictObject({
   /** Raise this when a question changes, so that frozen clusters are provisioned again. */
-  schema: z.literal(2),
+  schema: z.literal(3),
   /** The clock of each machine at the time, in seconds since the epoch. */
   clocks: z.record(z.string(), z.number()),
   inspection: Inspection,
+  /** By server. The files of real servers are not read. */
+  files: z.record(z.string(), Files),
+  logs: ApplicationLogs,
 });
 export type HealthyInspection = z.infer<typeof HealthyInspection>;
 
@@ -41,7 +46,33 @@ export async function saveHealthyInspection(
   signal: AbortSignal,
 ): Promise<void> {
   const healthy = await inspectHealthy(cluster, signal);
+  await readLogsOfServers(cluster.lab, healthy.logs, { signal });
+  await Promise.all(
+    serversIn(cluster.lab).map(async (server) => {
+      const files = await readFiles(server, 0, signal);
+      const answers = healthy.inspection.machines[server.name];
+      if (answers === undefined || isFailed(files)) return;
+      healthy.files[server.name] = files;
+      answers.edit = [];
+    }),
+  );
   await hostWork(replaceFile(join(directory, healthyFile), `${JSON.stringify(healthy)}\n`, { flush: false }));
+}
+
+/** Adds to `logs` what the applications on the servers have logged since they were last read. */
+export async function readLogsOfServers(
+  lab: InspectedCluster['lab'],
+  logs: ApplicationLogs,
+  { skipped = [], signal }: { skipped?: readonly string[]; signal: AbortSignal },
+): Promise<void> {
+  const servers = serversIn(lab).filter(({ name }) => !skipped.includes(name));
+  await Promise.all(servers.map((server) => readApplicationLogs(server, logs, { signal })));
+}
+
+function serversIn({ machines, topology }: InspectedCluster['lab']): InspectedMachine[] {
+  return machines.filter((machine) =>
+    topology.nodes.some(({ name, role }) => name === machine.name && role === 'server'),
+  );
 }
 
 export async function inspectHealthy(
@@ -51,7 +82,7 @@ export async function inspectHealthy(
   const clocks = await readClocks(cluster.lab, signal);
   const { proofs: _, ...inspection } = await inspectLab(cluster, { isHealthy: true }, signal);
   signal.throwIfAborted();
-  return { schema: 2, clocks, inspection };
+  return { schema: 3, clocks, inspection, files: {}, logs: noApplicationLogs() };
 }
 
 /** Returns undefined if the file is missing or damaged, or answers other questions. */
@@ -70,19 +101,18 @@ interface InspectOptions {
   /** Machines that cannot be asked now, although they may be running. */
   outOfReach?: readonly string[];
   clocks?: HealthyInspection['clocks'] | undefined;
+  files?: HealthyInspection['files'] | undefined;
 }
 
 export async function inspectLab(
   { lab, hasPacemaker, serviceAddresses, clientAddresses }: InspectedCluster,
-  { isHealthy = false, skipped = [], outOfReach = [], clocks = {} }: InspectOptions,
+  { isHealthy = false, skipped = [], outOfReach = [], clocks = {}, files = {} }: InspectOptions,
   signal: AbortSignal,
 ): Promise<Omit<OutageInspection, 'atMs'>> {
   const targets = lab.machines
     .filter(({ name }) => !skipped.includes(name))
     .map((machine) => {
-      const isServer = lab.topology.nodes.some(
-        ({ name, role }) => name === machine.name && role === 'server',
-      );
+      const isServer = serversIn(lab).includes(machine);
       const peers = isServer ? clientAddresses : serviceAddresses;
       return { machine, isServer, peers, filesSince: isHealthy ? ('now' as const) : clocks[machine.name] };
     });
@@ -90,10 +120,18 @@ export async function inspectLab(
     targets.map(async (target) => {
       const { machine } = target;
       const questions = questionsFor(target);
-      const findings = outOfReach.includes(machine.name)
-        ? notAsked(questions, { why: 'it was out of reach' })
-        : await ask(machine, questions, signal);
-      return { ...target, ...findings };
+      if (outOfReach.includes(machine.name))
+        return { ...target, ...notAsked(questions, { why: 'it was out of reach' }) };
+      const [{ answers, reasons, wasAsked }, edits] = await Promise.all([
+        ask(machine, questions, signal),
+        askForEdits(machine, files, clocks[machine.name] ?? 0, signal),
+      ]);
+      return {
+        ...target,
+        wasAsked,
+        answers: { ...answers, ...edits.answers },
+        reasons: { ...reasons, ...edits.reasons },
+      };
     }),
   );
   const asked = all.filter(({ wasAsked }) => wasAsked);
@@ -112,6 +150,17 @@ export async function inspectLab(
     },
     proofs: view?.proofs ?? [],
   };
+}
+
+async function askForEdits(
+  machine: InspectedMachine,
+  healthy: HealthyInspection['files'],
+  sinceSeconds: number,
+  signal: AbortSignal,
+): Promise<Findings> {
+  if (!(machine.name in healthy)) return findingsOf({});
+  const now = await readFiles(machine, sinceSeconds, signal);
+  return findingsOf({ edit: isFailed(now) ? now : editsOf(machine.name, now, healthy) });
 }
 
 const hasAny = (byTopic: object): boolean => Object.keys(byTopic).length > 0;

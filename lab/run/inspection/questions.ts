@@ -1,5 +1,5 @@
 import type { Topic } from '../../results/cluster/inspection.ts';
-import { guestCommands } from '../../util/programs/guest-program.ts';
+import { guestCommands, guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /**
@@ -32,7 +32,8 @@ const tidied = (lines: readonly string[]): string[] => lines.map((line) => words
 const firstRandomPort = 32_768;
 
 /** Files that every boot or takeover rewrites, and the backups that usermod leaves. */
-const routineFiles = /^\/etc\/(?:lvm\/|mtab$|adjtime$|resolv\.conf$|ld\.so\.cache$|target\/)|-$|\/\.[^/]*$/;
+export const routineFiles =
+  /^\/etc\/(?:lvm\/|mtab$|adjtime$|resolv\.conf$|ld\.so\.cache$|target\/)|-$|\/\.[^/]*$/;
 
 /**
  * Returns the questions for any machine.
@@ -95,6 +96,18 @@ export const serverQuestions: Questions = {
   },
   unit: { command: unitQuery('running'), read: unitNames },
   'failed-unit': { command: unitQuery('failed'), read: unitNames },
+  'enabled-unit': {
+    // systemctl list-unit-files would take seconds in an emulated machine.
+    command: String.raw`printf '%s\n' /etc/systemd/system/*.wants/* /etc/systemd/system/*.requires/*`,
+    read: (lines) => lines.filter((path) => !path.endsWith('*')).map((path) => path.replace(/.*\//, '')),
+  },
+  holder: {
+    command: [
+      `${isRoot} || ${fail('only root sees the open files of all processes')}`,
+      perlCommand(guestProgram(new URL('mount-holders.pl', import.meta.url)), '/proc', '/sys'),
+    ].join('\n'),
+    read: tidied,
+  },
   process: {
     command: [
       `[ -r /proc/1/stat ] || ${fail('/proc hides the processes of other users')}`,
@@ -154,14 +167,15 @@ function linkOf(line: string): string[] {
 /**
  * Returns one line for each rule, after its hook, e.g. `input: tcp dport 2049 drop`. A chain without a hook
  * is named instead, and so is the family of a table that does not filter IPv4:
- * `chain web: tcp dport 80 drop`, `ip6 input: tcp dport 80 drop`. Legacy iptables keeps its own notation.
+ * `chain web: tcp dport 80 drop`, `ip6 input: tcp dport 80 drop`. A small set is replaced with its elements.
+ * Legacy iptables keeps its own notation.
  */
 export function firewallRules(lines: readonly string[]): string[] {
   const rules: string[] = [];
   let family = '';
   let chain = '';
   let legacyFamily = '';
-  for (const line of tidied(lines)) {
+  for (const line of withElementsOfSets(tidied(lines))) {
     const base = /^type \w+ hook (\w+) .*policy (\w+);/.exec(line);
     const legacyPolicy = /^:(\S+) DROP /.exec(line);
     if (line === 'legacy ip6') legacyFamily = 'ip6 ';
@@ -177,6 +191,22 @@ export function firewallRules(lines: readonly string[]): string[] {
     else if (chain !== '' && line !== '') rules.push(`${chain}: ${line.replace(/\bcounter /, '')}`);
   }
   return rules;
+}
+
+const maxSetLength = 120;
+
+/** The name of a set only has a meaning in its table. */
+function withElementsOfSets(lines: readonly string[]): string[] {
+  const tables = lines.join('\n').split(/\n(?=table )/);
+  return tables.flatMap((table) => {
+    const sets = [...table.matchAll(/^set (\S+) \{\n(?:[^{}\n]*\n)*?elements = (\{[^}]*\})/gm)];
+    const elements = new Map(sets.map(([, name, list = '']) => [`@${name}`, list.replaceAll('\n', ' ')]));
+    const resolved = table.replace(/@[\w./-]+/g, (name) => {
+      const list = elements.get(name) ?? name;
+      return list.length > maxSetLength ? name : list;
+    });
+    return resolved.split('\n');
+  });
 }
 
 function listenerOf(line: string, unnamed: string): string[] {

@@ -12,6 +12,8 @@ import {
 } from '../../results/state/cluster-state.ts';
 import { isLabAction, loopInWords, rebootsServer, type Loop } from '../../explain/loops/loops.ts';
 import { nextState } from '../../results/state/next-state.ts';
+import { templateOf } from '../../software/log-lines.ts';
+import { reportsTrouble } from '../../software/trouble.ts';
 import { pause } from '../../util/time/wait.ts';
 import type { Journal } from './journal.ts';
 import { watchForLoops } from './loop-watch.ts';
@@ -29,6 +31,8 @@ export interface ClusterWatch {
   readonly isFullyObserved: boolean;
   /** What the cluster does again and again, so that it never comes to rest. */
   readonly loop: Loop | undefined;
+  /** True if an action is under way, and a server has logged the same problem again and again since. */
+  readonly isStuck: boolean;
   /** False if a client cannot reach the service, however often it retries. */
   readonly mayBeServing: boolean;
   /** Returns how many times a server has booted in this run. */
@@ -50,6 +54,9 @@ export interface ClusterWatch {
   next(untilMs: number, signal: AbortSignal): Promise<void>;
 }
 
+/** An action counts as stuck once a problem has been logged this often. */
+const stuckRepeats = 4;
+
 /** Time for the cluster to report its reaction after a timer expires. */
 const reactionMs = 10_000;
 
@@ -66,6 +73,7 @@ export function watchCluster(
   const waiting = new Set<AbortController>();
   const boots: string[] = [];
   let isAddressWatched = false;
+  const repeats = new Map<string, number>();
   const loops = watchForLoops(waits?.retryLimits, (loop) => {
     journal.note({ source: 'lab', kind: 'repeats', text: loopInWords(loop) });
   });
@@ -78,7 +86,13 @@ export function watchCluster(
         ? journal.events.sort((a, b) => a.atMs - b.atMs).reduce(nextState, initialState(servers))
         : nextState(state, event);
     const nowMs = journal.nowMs();
-    if (state !== before || isActivity(event, servers)) at.changedMs = nowMs;
+    if (state !== before || isActivity(event, servers)) {
+      at.changedMs = nowMs;
+      repeats.clear();
+    } else if (event.kind === 'log' && isActing(state.servers[event.node ?? '']) && reportsTrouble(event)) {
+      const template = templateOf(event.text);
+      repeats.set(template, (repeats.get(template) ?? 0) + 1);
+    }
     const booted = runningServers(state).filter((name) => before.servers[name]?.power === 'booting');
     boots.push(...booted);
     if (['manager-started', 'fault-healed', 'order'].includes(event.kind) || booted.length > 0)
@@ -119,6 +133,9 @@ export function watchCluster(
     get loop() {
       return loops.loopAt(journal.nowMs());
     },
+    get isStuck() {
+      return [...repeats.values()].some((times) => times >= stuckRepeats);
+    },
     get mayBeServing() {
       // The address of a virtual machine that the cluster moves is never seen on a server.
       const isAddressUp = !isAddressWatched || runningServers(state, hasAddress).length > 0;
@@ -151,6 +168,11 @@ export function watchCluster(
       }
     },
   };
+}
+
+/** heartbeat does not log the end of its last script, so a server that serves does not count. */
+function isActing(server: ServerState | undefined): boolean {
+  return server !== undefined && server.busy.length > 0 && !server.serves;
 }
 
 /**

@@ -26,7 +26,7 @@ export interface OutageInspector {
 }
 
 interface InspectorParts {
-  watch: Pick<ClusterWatch, 'state' | 'changedMs' | 'loop' | 'nowMs' | 'next'>;
+  watch: Pick<ClusterWatch, 'state' | 'changedMs' | 'loop' | 'isStuck' | 'nowMs' | 'next'>;
   writers: readonly Pick<RunningWriter, 'away' | 'lastAcknowledgedMs'>[];
   /** Inspects all machines except these. */
   inspect: (skipped: string[], signal: AbortSignal) => Promise<Omit<OutageInspection, 'atMs'>>;
@@ -40,6 +40,8 @@ const restMs = 15_000;
  * may hang.
  */
 const busyRestMs = 50_000;
+/** The same for an action that is stuck. Its timeout, often 20 s, may get the server fenced. */
+const stuckRestMs = 5000;
 /** A run inspects this many outages at most, and then the one that lasts until the repair. */
 const maxInspections = 3;
 
@@ -78,7 +80,8 @@ export function watchForOutages({ watch, writers, inspect, signal }: InspectorPa
 
   const watchUntilStopped = async (): Promise<void> => {
     while (inspections.length < maxInspections && !stopped.aborted) {
-      const quietMs = isBusy(watch.state) ? busyRestMs : restMs;
+      const usualMs = isBusy(watch.state) ? busyRestMs : restMs;
+      const quietMs = watch.isStuck ? stuckRestMs : usualMs;
       const dueMs = Math.max(watch.changedMs, troubleSinceMs()) + quietMs;
       if (isInspected()) await watch.next(watch.nowMs() + restMs, stopped);
       else if (watch.nowMs() < dueMs) await watch.next(dueMs, stopped);

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { withPhases } from '../../explain/phases.ts';
-import { isLog, runLogsOf } from '../../software/run-logs.ts';
+import { isLog, logsOfRun } from '../../software/run-logs.ts';
 import { readBacksOf } from '../writers/written-records.ts';
 import type { WriterData } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';
@@ -104,7 +104,7 @@ export function recordOfFacts(material: RunMaterial): RunRecord {
     ),
     final: material.final,
     events,
-    logs: logLinesOf(material, { events, durationMs }),
+    ...logLinesOf(material, { events, durationMs }),
     ...(inspections !== undefined && inspections.outages.length > 0 && { inspections }),
     clocks: lab.machines.map((machine) => ({
       node: machine.name,
@@ -122,9 +122,9 @@ export function recordOfFacts(material: RunMaterial): RunRecord {
 function logLinesOf(
   { logs, journal, lab }: RunMaterial,
   run: Pick<RunRecord, 'events' | 'durationMs'>,
-): TimelineEvent[] {
+): Pick<RunRecord, 'logs' | 'healthyLogs'> {
   const syslogs = [...logs].filter(([file]) => isLog(file));
-  return runLogsOf(run, [...syslogs, ...journal.lines], ({ node, atMs }) => {
+  return logsOfRun(run, [...syslogs, ...journal.lines], ({ node, atMs }) => {
     const machine = lab.machines.find(({ name }) => name === node);
     const hostTime = machine?.wallClock.toHost(atMs, journal.runStartMs);
     return hostTime && hostTime.hostMs - journal.runStartMs;

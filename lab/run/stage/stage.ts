@@ -7,7 +7,7 @@ import type { LabSpec } from '../cluster/spec.ts';
 import type { WaitContext } from './cluster-waits.ts';
 import { watchCluster, type ClusterWatch } from '../observe/cluster-watch.ts';
 import { inspectedClusterOf } from '../cluster/cluster-facts.ts';
-import { inspectLab, type HealthyInspection } from '../inspection/inspect-lab.ts';
+import { inspectLab, readLogsOfServers, type HealthyInspection } from '../inspection/inspect-lab.ts';
 import { watchForOutages, type OutageInspector } from '../observe/outage-inspector.ts';
 import { stageCluster } from './stage-cluster.ts';
 import { stageFaults, type FaultParts, type StageFaults } from './stage-faults.ts';
@@ -137,9 +137,11 @@ function outageInspectorOf(
     watch,
     writers,
     signal,
-    inspect: (skipped, stopped) => {
+    inspect: async (skipped, stopped) => {
       progress.note('the outage lasts; inspecting the machines');
-      return inspectLab(inspectedClusterOf(spec, lab), { skipped, clocks: healthy?.clocks }, stopped);
+      // A server may lose these lines before the run ends, e.g. when it is fenced.
+      if (healthy !== undefined) await readLogsOfServers(lab, healthy.logs, { skipped, signal: stopped });
+      return await inspectLab(inspectedClusterOf(spec, lab), { ...healthy, skipped }, stopped);
     },
   });
 }

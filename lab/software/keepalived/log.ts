@@ -32,7 +32,11 @@ export const keepalivedWording = {
     'startup-delayed': /Delaying startup for (?<value>[\d.]+) seconds/,
     'message-rejected': /advertisement interval mismatch|\) wrong version|invalid passwd|Invalid auth type/,
   },
-  topics: { advertisements: /advert|version|VRID|passw|auth/i, priority: /effective priority/ },
+  topics: {
+    advertisements: /advert|version|VRID|passw|auth/i,
+    priority: /effective priority/,
+    election: /\b(?:higher|lower) priority/,
+  },
   managerLine: keepalivedPrograms,
   trouble: [/\b(?:higher|lower|effective) priority/],
 } satisfies Wording;

@@ -58,7 +58,7 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
  * 16: `effects` of faults and their events, which older-effects.ts derives.
  * 17: `restsOn`, `twin.timers`, and `reliances` of stand-ins.
  * 18: `direction` of effects, which older-effects.ts derives; `rpoSeconds` of a measurement, and `path` and
- * `table` of its targets.
+ * `table` of its targets; `healthyLogs`, and three topics of inspections.
  */
 export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;

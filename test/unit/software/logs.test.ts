@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { digestOf } from '../../../lab/results/digest.ts';
 import { reasonsIn } from '../../../lab/software/log-lines.ts';
-import { isLog, runLogsOf } from '../../../lab/software/run-logs.ts';
+import { isLog, logsOfRun, runLogsOf } from '../../../lab/software/run-logs.ts';
 import { event } from '../../fakes/cluster-events.ts';
 import { galleryRun } from '../../fixtures/gallery.ts';
 import { parseLog } from '../../../lab/software/syslog.ts';
@@ -96,6 +96,24 @@ describe('the logs of a run', () => {
       '12000 x: an error',
     ]);
     expect(times()).not.to.include('11000 x: an error before the run');
+  });
+
+  it('keep one line for each kind of problem from before the run, without secrets', () => {
+    const log = logOf(
+      [80, 'x: job 1 failed'],
+      [81, 'x: job 2 failed'],
+      [82, 'x: started'],
+      [83, 'x: invalid password=hunter2'],
+      [110, 'x: one'],
+      [112, 'x: an error'],
+    );
+    const { healthyLogs } = logsOfRun({ events: [known(10, 'one')], durationMs: 30_000 }, [
+      ['nodes/a/syslog', log],
+    ]);
+    expect(healthyLogs).to.deep.equal([
+      { node: 'a', text: 'x: job 2 failed' },
+      { node: 'a', text: 'x: invalid password=replaced-by-lab' },
+    ]);
   });
 
   it('are left out if nothing shows their times', () => {

@@ -55,7 +55,7 @@ describe('the advice on an action that times out', () => {
   for (const [title, events] of Object.entries(stuck))
     it(`is no longer timeout if it ${title}`, () => {
       expect(adviceWith(events)).to.deep.equal({
-        change: 'Nothing shows that the start of db on nfs02 made progress. Find what held it up.',
+        change: 'Nothing shows that the start of db on nfs02 made progress, so more time may not help.',
         set: undefined,
       });
     });

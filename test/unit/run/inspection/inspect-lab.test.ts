@@ -59,7 +59,8 @@ describe('the inspection of a lab', () => {
     await saveHealthyInspection(directory, clusterOf(false).cluster, signal);
     const healthy = readHealthyInspection(directory);
     expect(healthy?.clocks).to.deep.equal({ ash: 101, yew: 101, sv01: 101 });
-    expect(healthy?.inspection.machines).to.deep.equal({ ash: ofServer, yew: ofServer, sv01: ofClient });
+    const withFiles = { ...ofServer, edit: [] };
+    expect(healthy?.inspection.machines).to.deep.equal({ ash: withFiles, yew: withFiles, sv01: ofClient });
     writeFileSync(join(directory, healthyFile), '{"schema":');
     expect(readHealthyInspection(directory)).to.equal(undefined);
   });

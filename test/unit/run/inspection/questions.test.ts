@@ -35,6 +35,34 @@ const examples: [Topic, output: string, kept: string[]][] = [
   ],
   [
     'firewall',
+    `table ip keepalived {
+	set vips {
+		type ipv4_addr
+		elements = { 192.0.2.100,
+			     192.0.2.101 }
+	}
+	chain in {
+		type filter hook input priority filter - 1; policy accept;
+		ip daddr @vips drop
+	}
+}
+table ip other {
+	set vips {
+		type ipv4_addr
+	}
+	chain in {
+		ip saddr @vips drop
+	}
+}`,
+    ['input: ip daddr { 192.0.2.100, 192.0.2.101 } drop', 'chain in: ip saddr @vips drop'],
+  ],
+  [
+    'enabled-unit',
+    '/etc/systemd/system/multi-user.target.wants/drbd.service\n/etc/systemd/system/*.requires/*',
+    ['drbd.service'],
+  ],
+  [
+    'firewall',
     `table inet filter {
 	set banned {
 		type ipv4_addr

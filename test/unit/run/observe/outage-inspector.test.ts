@@ -172,3 +172,20 @@ describe('the inspector of outages', () => {
     expect(await run({ stalls: forever, endsAt: 26 })).to.deep.equal({ log: ['inspect at 25'], kept: [] });
   });
 });
+
+describe('the inspection of an action that is stuck', () => {
+  const stop = event(10, 'nfs01', 'resource-stopping', 'fs');
+  const saying = (text: string): TimelineEvent[] =>
+    [11, 12, 13, 14].map((seconds) => event(seconds, 'nfs01', 'log', undefined, `Filesystem(fs): ${text}`));
+  const stopped = [event(10, 'nfs01', 'unmounted', 'drbd0'), stop];
+
+  it('comes after 5 s, if the same problem is logged again and again', async () => {
+    const events = [...stopped, ...saying("ERROR: Couldn't unmount /srv")];
+    expect((await run({ events, stalls: [[10, 30]] })).kept).to.deep.equal([15]);
+  });
+
+  it('does not come early for an action that is only slow', async () => {
+    const events = [...stopped, ...saying('INFO: flushing')];
+    expect((await run({ events, stalls: [[10, 30]] })).kept).to.deep.equal([]);
+  });
+});
