@@ -32,6 +32,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       'a mounted folder, or a postgres, mysql, https, http or tcp URL; host: in front names a client',
     )
     .option('--server <host>', 'follow the journal of this server; repeatable', collect)
+    .option('--log <file>', 'also read this log file on the servers; repeatable', collect)
     .option('--sudo', 'read the servers with sudo, which must not ask for a password')
     .option('--rto <time>', 'recovery time objective: the longest stall that passes (default: no limit)')
     .option('--max-stall <seconds>', 'another name for --rto')

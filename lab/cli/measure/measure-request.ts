@@ -21,6 +21,7 @@ type Texts = Partial<
 export interface MeasureOptions extends Texts {
   server?: string[] | undefined;
   set?: string[] | undefined;
+  log?: string[] | undefined;
   sudo?: true | undefined;
   offlineLimit: string;
 }
@@ -54,7 +55,13 @@ export function measureRequest(
   ensureRunnable(command, cwd, env);
   return {
     ...machines,
-    access: { cwd, env, sudo: options.sudo === true, sshConfig: sshConfigOf(options.sshConfig, cwd) },
+    access: {
+      cwd,
+      env,
+      sudo: options.sudo === true,
+      sshConfig: sshConfigOf(options.sshConfig, cwd),
+      logFiles: logFilesOf(options),
+    },
     settings: settingsOf({ ...defaultsFor(machines.targets), ...givenSettings(options) }),
     command,
     forMs: options.for === undefined ? undefined : 1000 * secondsOf('--for', options.for, 1),
@@ -167,4 +174,16 @@ function settingsOf(given: Record<string, string>): Settings {
   const [unused] = unusedSettingMessages(settings);
   if (unused !== undefined) throw new UsageError(unused, 'add --client <command>');
   return settings;
+}
+
+function logFilesOf({ log = [], server = [] }: MeasureOptions): string[] {
+  if (log.length > 0 && server.length === 0)
+    throw new UsageError('--log has no effect without --server', 'name the servers that have the file');
+  const wrong = log.find((path) => !/^\/[^\n]+$/.test(path));
+  if (wrong !== undefined)
+    throw new UsageError(
+      `--log needs the absolute path of a file, not ${inQuotes(wrong)}`,
+      'e.g. --log /var/log/nginx/error.log',
+    );
+  return [...new Set(log)];
 }

@@ -69,6 +69,7 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
     tenures,
     events,
     logs: logLinesOf(seen, { events, durationMs }),
+    ...(servers.healthyLogs.length > 0 && { healthyLogs: servers.healthyLogs }),
     ...(servers.inspections.outages.length > 0 && { inspections: servers.inspections }),
     clocks: clocksOf(seen),
     versions: Object.fromEntries(servers.servers.map(({ facts: { name, versions } }) => [name, versions])),

@@ -12,6 +12,8 @@ export type ServerMachine = Pick<Machine, 'name' | 'exec'>;
 
 export interface ServerAccess extends Access {
   sudo: boolean;
+  /** The files that lab may read besides the journal. */
+  logFiles?: readonly string[];
 }
 
 /**

@@ -1,5 +1,8 @@
 import type { RunningWriter } from '../../probe.ts';
 import type { Inspections } from '../../results/cluster/inspection.ts';
+import type { HealthyLine } from '../../results/record.ts';
+import { stampOf } from '../../software/syslog.ts';
+import { InterruptedError, ignoring } from '../../util/errors.ts';
 import { watchCluster } from '../../run/observe/cluster-watch.ts';
 import { inspectHealthy, inspectLab, type InspectedCluster } from '../../run/inspection/inspect-lab.ts';
 import type { Journal } from '../../run/observe/journal.ts';
@@ -10,6 +13,7 @@ import { followServer, type FollowedServer } from './follow-server.ts';
 import { journalReader } from './journal-events.ts';
 import { drbdVersionOf, monitorsOf, type WatchedService } from './monitors.ts';
 import { withVrrpTimers, type ServerFacts } from './server-facts.ts';
+import { namedLogs } from './named-logs.ts';
 import { newServerLog, type ServerLog } from './server-log.ts';
 import { serverMachine, type ServerAccess } from './server-machine.ts';
 
@@ -18,6 +22,8 @@ export interface ServerWatch {
   readonly servers: readonly FollowedServer[];
   readonly log: ServerLog;
   readonly inspections: Inspections;
+  /** The problems that the named log files had before the measurement. */
+  readonly healthyLogs: HealthyLine[];
   /** When the cluster last did something, on the clock of the run. */
   readonly changedMs: number;
   /** Inspects the healthy cluster, and begins to follow the servers. @throws HostError */
@@ -44,10 +50,25 @@ export function serverWatch(
   const readEntry = journalReader(allFacts, service.addresses);
   let healthy: Awaited<ReturnType<typeof inspectHealthy>> | undefined;
   let inspector: OutageInspector | undefined;
+  const files = namedLogs(
+    allFacts.map((each) => serverMachine(access, each)),
+    access.logFiles ?? [],
+  );
+  const healthyLogs: HealthyLine[] = [];
+  const readFiles = async (signal: AbortSignal): Promise<void> => {
+    const answering = servers.filter(({ isAnswering }) => isAnswering).map(({ facts }) => facts.name);
+    for (const { node, line } of await files.read(answering, signal)) {
+      const clock = servers.find(({ facts }) => facts.name === node)?.boots.at(-1)?.clock;
+      const readMs = journal.runStartMs + journal.nowMs();
+      log.add(node, line, () => clock?.toHost(stampOf(line)?.guestMs ?? 0, readMs)?.hostMs);
+    }
+  };
+  let inspecting: AbortSignal | undefined;
 
   return {
     servers,
     log,
+    healthyLogs,
     get inspections() {
       return { healthy: healthy?.inspection ?? null, outages: inspector?.inspections ?? [] };
     },
@@ -56,6 +77,7 @@ export function serverWatch(
     },
     start: async (signal) => {
       if (allFacts.length === 0) return;
+      healthyLogs.push(...(await files.start(signal)));
       healthy = await inspectHealthy(cluster, signal);
       for (const facts of allFacts) {
         const options = { access, journal, log, monitors: monitorsOf(facts, service), readEntry };
@@ -64,16 +86,23 @@ export function serverWatch(
     },
     inspectOutages: (writers, signal) => {
       if (allFacts.length === 0) return;
-      const inspect = (down: string[], stopped: AbortSignal): ReturnType<typeof inspectLab> => {
+      inspecting = signal;
+      const inspect = async (down: string[], stopped: AbortSignal): ReturnType<typeof inspectLab> => {
+        await readFiles(stopped);
         // A client without a connection would answer much later, about another state.
         const silent = clients.filter(({ keeper }) => !keeper.isAnswering).map(({ name }) => name);
-        return inspectLab(cluster, { outOfReach: [...down, ...silent], clocks: healthy?.clocks }, stopped);
+        return await inspectLab(
+          cluster,
+          { outOfReach: [...down, ...silent], clocks: healthy?.clocks },
+          stopped,
+        );
       };
       inspector = watchForOutages({ watch, writers, inspect, signal });
     },
     endInspections: async () => {
       await inspector?.beforeRepair();
       await inspector?.stop();
+      if (inspecting !== undefined) await readFiles(inspecting).catch(ignoring(InterruptedError));
     },
     stop: async () => {
       await Promise.allSettled([inspector?.stop(), ...servers.map((server) => server.stop())]);
