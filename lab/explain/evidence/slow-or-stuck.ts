@@ -11,18 +11,21 @@ export type Progress = { line: Quote } | { tookMs: number; server: string };
 
 /**
  * Returns evidence that an action was getting somewhere when it timed out: in the second half of its time, it
- * logged a further step, and no problem. Or else it did finish on another occasion, but only just in time.
+ * logged a further position, or a further step and no problem. Or else it did finish on another occasion, but only just in time.
  */
 export function progressOf(action: Action, run: Run): Progress | undefined {
   const halfMs = action.fromMs + lengthOf(action) / 2;
   const lines = ownLinesOf(action, run);
-  if (lines.some((line) => line.atMs >= halfMs && reportsTrouble(line))) return undefined;
-  const steps = [...groupBy(lines, ({ text }) => templateOf(text)).values()].flatMap(
-    (same) => lastAdvanceIn(same) ?? [],
-  );
+  const isInTrouble = lines.some((line) => line.atMs >= halfMs && reportsTrouble(line));
+  const steps = [...groupBy(lines, ({ text }) => templateOf(text)).values()].flatMap((same) => {
+    const last = lastAdvanceIn(same);
+    // A database turns its agent away with errors while it recovers, so a position that advances counts anyway.
+    return last !== undefined && (!isInTrouble || last !== same[0]) ? last : [];
+  });
   // An agent also logs something when it is killed.
   const step = steps.findLast(({ atMs }) => atMs >= halfMs && atMs < action.toMs - 1000);
-  if (step !== undefined) return { line: reasonOf(step) };
+  if (step !== undefined && !reportsTrouble(step)) return { line: reasonOf(step) };
+  if (isInTrouble) return undefined;
   const finished = actionsOf(run).find(
     (each) =>
       each.resource === action.resource &&

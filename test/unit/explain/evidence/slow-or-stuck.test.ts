@@ -30,6 +30,14 @@ describe('the advice on an action that times out', () => {
       says([13, 'INFO: recovered 5 %'], [25, 'INFO: recovered 40 %'], [38, 'INFO: recovered 80 %']),
       'it was still making progress (“recovered 80 %”)',
     ],
+    'advances in its own log, between errors': [
+      [
+        line(22, 'nfs02', '/var/log/db.log: LOG:  redo in progress, current LSN: 0/1A000'),
+        line(32, 'nfs02', '/var/log/db.log: LOG:  redo in progress, current LSN: 0/FB000'),
+        line(40, 'nfs02', '/var/log/db.log: FATAL:  the database system is starting up'),
+      ],
+      'it was still making progress (“LOG: redo in progress, current LSN: 0/FB000”)',
+    ],
     'has succeeded just in time on another occasion': [
       [begins(60, 'nfs01', 'start', 'db'), ends(88, 'nfs01', 'db')],
       'it took 28.0 s when it succeeded on nfs01',
