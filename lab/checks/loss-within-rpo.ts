@@ -1,7 +1,7 @@
 import type { Check } from '../check.ts';
-import { hasLostFirstWrite, lostTimeOf } from '../results/clients/objectives.ts';
+import { hasLostFirstWrite, hasLostLastWrite, lostTimeOf } from '../results/clients/objectives.ts';
 import { shortSeconds, sum } from '../results/figures.ts';
-import { lossOf } from '../results/record.ts';
+import { lossOf, type ClientResult } from '../results/record.ts';
 import { counted } from '../util/text/counted.ts';
 import { noAcknowledgedWriteLost } from './no-acknowledged-write-lost.ts';
 
@@ -22,9 +22,13 @@ export const lossWithinRpo: Check = {
       return { verdict: 'fail', message: `${found}, more than the RPO of ${rpoSeconds} s` };
     if (!lost.isLowerBound)
       return { verdict: 'pass', message: `${found}, within the RPO of ${rpoSeconds} s` };
-    const why = clients.some(hasLostFirstWrite)
-      ? `it includes the first write, so let the clients write for more than ${rpoSeconds} s before the fault`
-      : 'not all writes were read back';
-    return { verdict: 'unknown', message: `${found}; ${why}` };
+    return { verdict: 'unknown', message: `${found}; ${whyUnbounded(clients, rpoSeconds)}` };
   },
 };
+
+function whyUnbounded(clients: readonly ClientResult[], rpoSeconds: number): string {
+  if (clients.some(hasLostLastWrite)) return 'writes were still being lost when the measurement ended';
+  if (clients.some(hasLostFirstWrite))
+    return `it includes the first write, so let the clients write for more than ${rpoSeconds} s before the fault`;
+  return 'not all writes were read back';
+}

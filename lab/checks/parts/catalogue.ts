@@ -184,7 +184,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     question: 'Did a real cluster lose no more than its recovery point objective allows?',
     failsIf:
       'the [recovery point](real-cluster-reference.md#recovery-time-and-recovery-point) exceeds `--rpo`, or a write is damaged',
-    unknownIf: 'not all writes were read back, or the loss includes the first write',
+    unknownIf: 'not all writes were read back, or the loss includes the first or the last write',
     judges: `${measurements} with \`--rpo\``,
   },
   'clients-resume': {

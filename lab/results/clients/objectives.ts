@@ -75,7 +75,7 @@ export function lostTimeOf(record: RunRecord): Figure | undefined {
     return writers.length > 0 && isComplete ? { seconds: 0, isLowerBound: false } : undefined;
   return {
     seconds: Math.max(...writers.map(lostSecondsOf)),
-    isLowerBound: !isComplete || writers.some(hasLostFirstWrite),
+    isLowerBound: !isComplete || writers.some(hasLostFirstWrite) || writers.some(hasLostLastWrite),
   };
 }
 
@@ -96,4 +96,9 @@ function lostSecondsOf(client: ClientResult): number {
 /** The loss may then reach back to any time before the measurement. */
 export function hasLostFirstWrite(client: ClientResult): boolean {
   return missingRangesOf(client)[0]?.[0] === client.samples.error.indexOf(null);
+}
+
+/** The client may then have gone on losing writes, e.g. on a connection to a former primary. */
+export function hasLostLastWrite(client: ClientResult): boolean {
+  return missingRangesOf(client).at(-1)?.[1] === client.samples.error.lastIndexOf(null);
 }

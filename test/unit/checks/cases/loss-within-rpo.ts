@@ -16,6 +16,7 @@ export const cases: CheckCases = {
     { what: 'a damaged commit', record: exampleDrill([100], 2, 1) },
   ],
   leavesUnknown: [
+    { what: 'a loss that lasts to the end', record: exampleDrill(numbersFrom(990, 999), 2) },
     { what: 'no read-back', record: exampleDrill(undefined, 2) },
     { what: 'a loss that may have begun before the measurement', record: exampleDrill(numbersFrom(0, 9), 2) },
   ],
