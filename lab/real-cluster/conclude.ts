@@ -123,7 +123,11 @@ function dataOfCaller({ name, client, writer }: WorkingClient, calls: Conclusion
   return calls
     .filter((each) => each.client === client.name)
     .map((application) => {
-      const samples = operationsOf(application.samples);
+      // A call that waits for a slow one before it is not late.
+      const samples = operationsOf(application.samples).map((sample, n, all) => ({
+        ...sample,
+        dueMs: Math.max(sample.dueMs, all[n - 1]?.endMs ?? -Infinity),
+      }));
       const ledger = samples.flatMap(({ error }, sequence) => (error === null ? { sequence, crc: '' } : []));
       return { client: name, intervalMs: writer.recovery.intervalMs, samples, ledger, path: '' };
     });

@@ -68,7 +68,8 @@ sub ask {
   return ask_curl("https://$authority$path", $limit) if $protocol eq 'https';
   my ($not_found, @addresses) = getaddrinfo($host, $port, { socktype => SOCK_STREAM });
   return (error => 'ENONAME', reason => "the name has no address ($not_found)") if $not_found;
-  my ($socket, $errno) = connect_to_any($limit, @addresses);
+  # IPv4 comes first, because lab can follow such an address on the servers.
+  my ($socket, $errno) = connect_to_any($limit, (grep { $_->{family} == AF_INET } @addresses), grep { $_->{family} != AF_INET } @addresses);
   return failure_of($errno, $limit) unless $socket;
   my $peer = getpeername $socket;
   my (undef, $address) = $peer ? getnameinfo($peer, NI_NUMERICHOST) : ();

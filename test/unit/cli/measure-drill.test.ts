@@ -91,7 +91,8 @@ describe('a drill', function () {
       await runLab(folder, ['measure', '--client', 'sleep 2.5', '--for', '3s'], env);
       const [client] = (await recordIn(folder)).clients;
       expect(client?.samples.intervalMs).to.be.at.least(2500);
-      const { endMs = [], intervalMs = 0 } = client?.samples ?? {};
+      const { dueMs = [], endMs = [], intervalMs = 0 } = client?.samples ?? {};
+      expect(dueMs.slice(1)).to.deep.equal(endMs.slice(0, -1));
       const longestMs = Math.max(...endMs.map((ms, n) => ms - (endMs[n - 1] ?? ms)));
       expect(client?.stallSeconds).to.be.at.most(Math.max(0, longestMs - intervalMs + 1) / 1000);
     }));
