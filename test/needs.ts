@@ -63,13 +63,8 @@ export const mariadbNeeds = needs({
   mariadbd: 'mariadb-server',
   mariadb: 'mariadb-client',
 });
-export const webNeeds = needs({
-  ...namespaceNeeds,
-  nginx: 'nginx-light',
-  dnsmasq: 'dnsmasq-base',
-  curl: 'curl',
-  openssl: 'openssl',
-});
+export const tlsNeeds = needs({ dnsmasq: 'dnsmasq-base', openssl: 'openssl' });
+export const webNeeds = [...tlsNeeds, ...needs({ ...namespaceNeeds, nginx: 'nginx-light', curl: 'curl' })];
 
 /** For test:real-cluster. */
 export const sshNeeds = needs({ ssh: 'openssh-client' });

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
-import { mariadbNeeds } from '../needs.ts';
+import { mariadbNeeds, tlsNeeds } from '../needs.ts';
 import { drill, expectStallAsLogged, problemsOf, refusal } from './drill.ts';
-import { inNetwork, ipv4Of, ipv6Of, writeFile, type Network } from './network.ts';
+import { inNetwork, ipv4Of, ipv6Of, makeCertificate, writeFile, type Network } from './network.ts';
 
 const password = 'Tr0ub4dor-s3cret';
 
@@ -12,10 +12,10 @@ const labTables = "SELECT table_name FROM information_schema.tables WHERE table_
 
 async function startServer({ on, until }: Network, n: number, more = ''): Promise<void> {
   const common = `--no-defaults --datadir=/run/db${n} --innodb-log-file-size=8M --innodb-buffer-pool-size=16M`;
-  await on(n, `mariadb-install-db ${common} --user=root --skip-test-db >/dev/null`);
+  await on(n, `mariadb-install-db ${common} --user=mysql --skip-test-db >/dev/null`);
   const replication = `--server-id=${n} --log-bin=binlog --binlog-format=STATEMENT`;
   const log = `--slow-query-log --long-query-time=0 --log-output=TABLE`;
-  const options = `${common} --user=root --socket=/run/db${n}.sock --skip-name-resolve ${replication} ${log} ${more}`;
+  const options = `${common} --user=mysql --socket=/run/db${n}.sock --skip-name-resolve ${replication} ${log} ${more}`;
   await on(n, `mariadbd ${options} >/run/db${n}.log 2>&1 &`);
   await until(sqlOn(n, 'SELECT 1'));
 }
@@ -35,10 +35,18 @@ async function startPair(network: Network): Promise<void> {
   );
 }
 
-/** Returns when a server has received lab's commits. */
+/** Returns when a server has logged lab's commits. */
 async function commitsMs({ sh }: Network, n: number): Promise<number[]> {
-  const query = "SELECT UNIX_TIMESTAMP(start_time) FROM mysql.slow_log WHERE sql_text LIKE 'COMMIT /* lab_%'";
-  return (await sh(sqlOn(n, query))).split('\n').map((seconds) => 1000 * Number(seconds));
+  const lines = await sh(
+    sqlOn(
+      n,
+      `SET SESSION wsrep_on = OFF; SELECT UNIX_TIMESTAMP(start_time) FROM mysql.slow_log WHERE sql_text LIKE 'COMMIT /* lab_%'`,
+    ),
+  );
+  return lines
+    .split('\n')
+    .filter(Boolean)
+    .map((seconds) => 1000 * Number(seconds));
 }
 
 describe('a drill of MariaDB with a replica [long]', () => {
@@ -119,5 +127,38 @@ describe('a drill of MariaDB with a replica [long]', () => {
       await sh(sqlOn(1, 'GRANT DROP ON app.* TO app; REVOKE SELECT ON app.* FROM app'));
       expect(await refusal(network, url)).to.contain('SELECT command denied');
       expect(await sh(sqlOn(1, labTables))).to.equal('');
+    }));
+});
+
+describe('a drill of Galera [long]', () => {
+  it('loses nothing if one of three servers is cut off, over TLS', () =>
+    inNetwork(3, [...mariadbNeeds, ...tlsNeeds], async (network) => {
+      const { sh, until } = network;
+      await sh(`${makeCertificate}; chown mysql /run/key.pem`);
+      const servers = [1, 2, 3];
+      for (const n of servers) {
+        const galera = [
+          '--wsrep-on --wsrep-provider=/usr/lib/galera/libgalera_smm.so --wsrep-provider-options=gcache.size=8M',
+          `--wsrep-cluster-address=gcomm://${n === 1 ? '' : ipv4Of(1)} --wsrep-node-address=${ipv4Of(n)}`,
+          '--binlog-format=ROW --ssl-cert=/run/ca.pem --ssl-key=/run/key.pem',
+        ];
+        await startServer(network, n, galera.join(' '));
+        await until(`${sqlOn(n, "SHOW STATUS LIKE 'wsrep_local_state_comment'")} | grep Synced`);
+      }
+      await sh(sqlOn(1, "CREATE DATABASE app; GRANT ALL ON app.* TO app IDENTIFIED BY 'x' REQUIRE SSL"));
+      await until(sqlOn(3, 'SHOW GRANTS FOR app'));
+      await sh(writeFile('.my.cnf', '[client]\npassword=x'));
+      const url = `mysql://app@${servers.map(ipv4Of).join()}/app?ssl`;
+      const { record, text } = await drill(network, [url], async (untilSaid) => {
+        await sh('ip link set port1 down');
+        await untilSaid('local is blocked');
+        await untilSaid('local works again');
+      });
+      expect([record.clients[0]?.lost, problemsOf(record)], text).to.deep.equal([0, {}]);
+      const [first = [], ...others] = await Promise.all(servers.map((n) => commitsMs(network, n)));
+      // The last commit on the first server has failed.
+      const answeredMs = [...first.slice(0, -1), ...others.flat()];
+      expectStallAsLogged(record, answeredMs, Math.min(...others.flat()));
+      expect(await sh(sqlOn(2, labTables))).to.equal('');
     }));
 });

@@ -40,6 +40,20 @@ const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 export const writeFile = (file: string, text: string): string =>
   `printf '%s\\n' ${shellQuote(text)} >${file}`;
 
+/** Creates /run/key.pem and /run/ca.pem for www.example.test. Only the key's owner may read it. */
+export const makeCertificate = `openssl req -x509 -newkey rsa:2048 -nodes -keyout /run/key.pem -out /run/ca.pem \\
+  -subj /CN=www.example.test -addext subjectAltName=DNS:www.example.test`;
+
+/** Lets the client's name server give `www.example.test` an address. Returns when it did. */
+export async function pointNameAt({ sh }: Network, address: string): Promise<number> {
+  const start =
+    'dnsmasq -C /dev/null --no-resolv --no-hosts --local=/test/ -H /run/names -x /run/dns.pid -u root';
+  const reload = `if [ -e /run/dns.pid ]; then kill -HUP $(cat /run/dns.pid); else ${start}; fi`;
+  return Number(
+    await sh(`${writeFile('/run/names', `${address} www.example.test`)}; ${reload}; date +%s%3N`),
+  );
+}
+
 /** Runs a test with servers 1 to `servers`. The client's only name server is on its own loopback. */
 export async function inNetwork(
   servers: number,

@@ -1,8 +1,9 @@
 import { expect } from 'chai';
 import { recoveryPointOf } from '../../lab/results/clients/objectives.ts';
-import { postgresNeeds } from '../needs.ts';
-import { drill, expectStallAsLogged, problemsOf, refusal } from './drill.ts';
-import { inNetwork, ipv4Of, ipv6Of, type Network } from './network.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
+import { postgresNeeds, tlsNeeds } from '../needs.ts';
+import { drill, expectStallAsLogged, labProgram, problemsOf, refusal } from './drill.ts';
+import { inNetwork, ipv4Of, ipv6Of, makeCertificate, pointNameAt, type Network } from './network.ts';
 import {
   committed,
   labTables,
@@ -94,6 +95,53 @@ describe('a drill of PostgreSQL', () => {
         },
       );
       expect([record.clients[0]?.lost, problemsOf(record)], text).to.deep.equal([15, {}]);
+    }));
+
+  it('follows a name to the new primary, over TLS [long]', () =>
+    inNetwork(2, [...postgresNeeds, ...tlsNeeds], async (network) => {
+      const { sh } = network;
+      await sh(`${makeCertificate}; chown postgres /run/key.pem`);
+      await startPrimary(network);
+      const tls = { ssl: 'on', ssl_cert_file: '/run/ca.pem', ssl_key_file: '/run/key.pem' };
+      for (const [name, value] of Object.entries(tls))
+        await sh(sqlOn(1, `ALTER SYSTEM SET ${name} = '${value}';`));
+      await sh(sqlOn(1, 'SELECT pg_reload_conf();'));
+      await startStandby(network);
+      await pointNameAt(network, ipv4Of(1));
+      const verified = 'app?sslmode=verify-full&sslrootcert=/run/ca.pem';
+      expect(await refusal(network, `postgres://app@${ipv4Of(1)}/${verified}`)).to.contain(
+        'does not match host name',
+      );
+      let backMs = 0;
+      const { record, text } = await drill(
+        network,
+        [`postgres://app@www.example.test/${verified}`],
+        async (untilSaid) => {
+          await plantLoss(network, 3);
+          await network.powerOff(1);
+          await untilSaid('local is blocked');
+          await promote(network);
+          await sh('sleep 3');
+          backMs = await pointNameAt(network, ipv4Of(2));
+          await untilSaid('local works again');
+        },
+      );
+      expect(record.clients[0]?.lost, text).to.equal(3);
+      const changes = record.events.filter(({ kind }) => kind === 'name-changed');
+      expect(changes.map(({ subject }) => subject)).to.deep.equal(['www.example.test']);
+      expectStallAsLogged(record, await loggedMs(network, committed), backMs);
+    }));
+
+  it('drops its table even if lab is killed [long]', () =>
+    inNetwork(1, postgresNeeds, async (network) => {
+      const { sh, until } = network;
+      await startPrimary(network);
+      const command = [...labProgram, 'measure', `postgres://app@${ipv4Of(1)}/app`].map(shellQuote).join(' ');
+      const pid = await sh(`${command} >lab.log 2>&1 & echo $!`);
+      await until("grep -q 'Cause the failover now' lab.log");
+      expect(await sh(sqlOn(1, labTables))).to.match(/^lab_measure_\w+$/);
+      await sh(`kill -KILL ${pid}`);
+      await until(`tables=$(${sqlOn(1, labTables)}); test -z "$tables"`);
     }));
 
   it('goes on if the new primary never got the table, and does not confirm the RPO [long]', () =>

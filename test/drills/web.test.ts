@@ -1,7 +1,15 @@
 import { expect } from 'chai';
 import { webNeeds } from '../needs.ts';
 import { drill, expectStallAsLogged, problemsOf, refusal } from './drill.ts';
-import { inNetwork, ipv4Of, ipv6Of, writeFile, type Network } from './network.ts';
+import {
+  inNetwork,
+  ipv4Of,
+  ipv6Of,
+  makeCertificate,
+  pointNameAt,
+  writeFile,
+  type Network,
+} from './network.ts';
 
 const health = 'listen [::]:80 ipv6only=off; location = /health { return 200; } location / { return 404; }';
 
@@ -19,22 +27,11 @@ async function answeredMs({ sh }: Network, files: string): Promise<number[]> {
   return lines.split('\n').map((line) => 1000 * Number.parseFloat(line));
 }
 
-/** Lets the client's name server give `www.example.test` an address. Returns when it did. */
-async function pointNameAt({ sh }: Network, address: string): Promise<number> {
-  const start =
-    'dnsmasq -C /dev/null --no-resolv --no-hosts --local=/test/ -H /run/names -x /run/dns.pid -u root';
-  const reload = `if [ -e /run/dns.pid ]; then kill -HUP $(cat /run/dns.pid); else ${start}; fi`;
-  return Number(
-    await sh(`${writeFile('/run/names', `${address} www.example.test`)}; ${reload}; date +%s%3N`),
-  );
-}
-
 describe('a drill of a web service [long]', () => {
   it('measures HTTPS behind a proxy, and verifies its certificate', () =>
     inNetwork(3, webNeeds, async (network) => {
       const { sh, on } = network;
-      const subject = '-subj /CN=www.example.test -addext subjectAltName=DNS:www.example.test';
-      await sh(`openssl req -x509 -newkey rsa:2048 -nodes ${subject} -keyout /run/key.pem -out /run/ca.pem`);
+      await sh(makeCertificate);
       const tls = 'listen 443 ssl; ssl_certificate /run/ca.pem; ssl_certificate_key /run/key.pem;';
       await on(1, 'ip address add 192.0.2.50/24 dev eth0');
       await startNginx(network, 1, health);
@@ -76,6 +73,16 @@ describe('a drill of a web service [long]', () => {
       expect(problemsOf(record), text).to.deep.equal({});
       expect(record.clients[0]?.errors).to.have.all.keys('ETIMEDOUT');
       expectStallAsLogged(record, await answeredMs(network, '/run/access1.log'), backMs);
+    }));
+
+  it('uses the IPv4 address of a name that has both kinds', () =>
+    inNetwork(2, webNeeds, async (network) => {
+      await startNginx(network, 1, health);
+      await startNginx(network, 2, health);
+      await pointNameAt(network, `${ipv6Of(2)} www.example.test\n${ipv4Of(1)}`);
+      const { record } = await drill(network, ['http://www.example.test/health'], () => Promise.resolve());
+      expect(record.cluster.services[0]?.addresses).to.deep.equal([ipv4Of(1)]);
+      expect(problemsOf(record)).to.deep.equal({ 'failover-seen': 'unknown' });
     }));
 
   it('follows a name to another server, and says when it changed', () =>
