@@ -83,7 +83,9 @@ export async function watchLock(
   const end = async (): Promise<NfsLock> => {
     const holderEndedMs = holder.endedMs();
     const contenderEndedMs = contender?.endedMs() ?? null;
-    await Promise.all([holder.stop(stopTimeoutMs), contender?.stop(stopTimeoutMs)]);
+    // The contender must end first, or a try that is under way could get the lock that the holder leaves behind.
+    await contender?.stop(stopTimeoutMs);
+    await holder.stop(stopTimeoutMs);
     const tries = [...triesBeforeReboot, ...(contender?.tries.slice(0, triesWhileHeld) ?? [])];
     const mountOptions = holder.mountOptions();
     return judgeLock({ ...facts, holderEndedMs, contenderEndedMs, mountOptions, tries });

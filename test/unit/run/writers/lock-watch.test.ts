@@ -41,6 +41,17 @@ describe('a lock that is watched', () => {
     ).to.equal(true);
   });
 
+  it('is held until the contender has ended, which could otherwise get it at the last moment', async () => {
+    const fake = fakeLab();
+    const watch = await begun(fake);
+    const stopping = watch.stop();
+    expect(['sv01', 'sv02'].map((node) => fake.machine(node).streams[0]?.stopped)).to.deep.equal([
+      false,
+      true,
+    ]);
+    await stopping;
+  });
+
   it('is awaited for a whole grace period of the server', async () => {
     const fake = fakeLab();
     let nowMs = 0;
