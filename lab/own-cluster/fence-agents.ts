@@ -12,7 +12,7 @@ export const usualDeviceSeconds = 3;
  * not begin to fence at the same moment.
  */
 export function safeHeadStartSeconds(deviceSeconds = usualDeviceSeconds): number {
-  return 2 * deviceSeconds + 4;
+  return 2 * deviceSeconds + 3;
 }
 
 /** A fence device of Pacemaker, or a plugin of heartbeat, whose arguments lab does not read. */

@@ -24,7 +24,7 @@ describe('a fencing race on a twin [long]', () => {
   });
 
   it('leaves the active server running with the advised delay', async () => {
-    const record = await runOnTwin('fencing-race', path, 'power-nfs1.pcmk_delay_base=10s');
+    const record = await runOnTwin('fencing-race', path, 'power-nfs1.pcmk_delay_base=9s');
     expect(victimsOf(record)).to.deep.equal(['nfs2']);
     expect(notPassed(record)).to.deep.equal([]);
   });

@@ -90,18 +90,18 @@ describe('fencing in a twin', function () {
     [
       'a preferred server',
       edited(pacemaker, 'crm.txt', / pcmk_delay_base=\S+([^]*)/, '$1location home nfs 50: nfs2\n'),
-      'power-nfs2.pcmk_delay_base=10s',
+      'power-nfs2.pcmk_delay_base=9s',
     ],
     [
       'two devices',
       edited(pacemaker, 'crm.txt', / pcmk_delay_base=\S+/, ''),
-      'power-nfs1.pcmk_delay_base=10s',
+      'power-nfs1.pcmk_delay_base=9s',
     ],
-    ['a short delay', edited(pacemaker, 'crm.txt', /base=\S+/, 'base=1s'), 'power-nfs1.pcmk_delay_base=10s'],
+    ['a short delay', edited(pacemaker, 'crm.txt', /base=\S+/, 'base=1s'), 'power-nfs1.pcmk_delay_base=9s'],
     [
       'one device',
       edited(filesOf('sbd'), 'crm.txt', /^property.*/m, ''),
-      'poison-pill.pcmk_delay_base=app1:10s',
+      'poison-pill.pcmk_delay_base=app1:9s',
     ],
   ];
   for (const [what, files, advice] of races)
