@@ -43,6 +43,7 @@ import { resyncUnderLoad } from '../../scenarios/resync-under-load.ts';
 import { rollingReboot } from '../../scenarios/rolling-reboot.ts';
 import { sbdDiskLoss } from '../../scenarios/sbd-disk-loss.ts';
 import { serviceCableCut } from '../../scenarios/service-cable-cut.ts';
+import { shortPause } from '../../scenarios/short-pause.ts';
 import { slowDiskScenario } from '../../scenarios/slow-disk.ts';
 import { slowReplication } from '../../scenarios/slow-replication.ts';
 import { splitBrain } from '../../scenarios/split-brain.ts';
@@ -76,6 +77,7 @@ export const scenarios: readonly Scenario[] = [
   rejoin,
   serviceCableCut,
   linkFlap,
+  shortPause,
   flappingLink,
   replicationCut,
   slowReplication,

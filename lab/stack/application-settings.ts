@@ -16,6 +16,8 @@ const listOf = (separator: RegExp, entry: z.ZodType<string, string>): z.ZodType<
     .pipe(z.array(entry).min(1))
     .transform((entries) => entries.join(','));
 
+const pauseRule = 'must be a number of seconds from 0.5 to 600';
+
 export const applicationDefaults = { intervalMs: 500, timeoutSeconds: 120 };
 
 const definitions: [name: string, description: string, schema: Setting['schema']][] = [
@@ -56,11 +58,16 @@ const definitions: [name: string, description: string, schema: Setting['schema']
     'KiB per second on each client; the default is lower on emulated machines.',
     wholeNumber(1, 1_000_000),
   ],
+  [
+    'pause.seconds',
+    'How long the scenario short-pause freezes the server; by default a third of the time until it is declared dead.',
+    z.coerce.number(pauseRule).min(0.5, pauseRule).max(600, pauseRule),
+  ],
 ];
 
 /**
- * Settings that every stack accepts. They choose what runs beside the built-in writers: the user's own
- * client, and load.
+ * Settings that every stack accepts. They choose what runs beside the built-in writers, which is the user's own
+ * client and load, and the length of a pause.
  */
 export const applicationSettings: readonly Setting[] = definitions.map(([name, description, schema]) => ({
   name,
@@ -91,6 +98,7 @@ export function buildSettingsOf(settings: Settings): Settings {
  */
 export function unusedSettingMessages(settings: Settings): string[] {
   return applicationSettings.flatMap(({ name }) => {
+    if (name === 'pause.seconds') return [];
     const needed = name.startsWith('load') ? 'load' : 'client.command';
     return name in settings && isPerRun(name) && !(needed in settings) ? `${name} needs ${needed}` : [];
   });

@@ -68,6 +68,11 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     failsIf: 'another server took over, even briefly',
     unknownIf: 'no active server was seen',
   },
+  'no-false-alarm': {
+    question: 'Did every server count as alive throughout a pause?',
+    failsIf: 'a server was declared dead or fenced, or reset itself',
+    unknownIf: 'no fault was injected',
+  },
   'replicas-identical': {
     question: 'Do both servers have the same data at the end?',
     failsIf: 'the replicas differ',

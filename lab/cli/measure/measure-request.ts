@@ -137,8 +137,8 @@ function ensureRunnable([program, ...args]: readonly string[], cwd: string, env:
     );
 }
 
-/** lab installs nothing on a real client, and puts no load on it. */
-const labOnly = ['client.files', 'client.packages', 'load', 'load.rate'];
+/** lab installs nothing on a real client, puts no load on it, and pauses no server. */
+const labOnly = ['client.files', 'client.packages', 'load', 'load.rate', 'pause.seconds'];
 const knownSettings = [
   writeIntervalSetting,
   ...applicationSettings.filter(({ name }) => !labOnly.includes(name)),

@@ -1,0 +1,29 @@
+import { noFalseAlarm } from '../lab/checks/no-false-alarm.ts';
+import { serviceStays } from '../lab/checks/service-stays.ts';
+import { freeze } from '../lab/faults/freeze.ts';
+import { writersRecover } from './parts/recovery.ts';
+import { usualChecks, usualScenario } from './parts/usual-checks.ts';
+
+export const shortPause = usualScenario({
+  name: 'short-pause',
+  title: 'The active server pauses for a moment, as in a live migration or a snapshot',
+  question: 'Does the cluster ride out a pause of pause.seconds, without a takeover or fencing?',
+  needs: freeze().needs,
+
+  async run(stage, server) {
+    const seconds = stage.settings['pause.seconds'];
+    const outageMs = typeof seconds === 'number' ? 1000 * seconds : Math.round(stage.detectionMs / 3);
+    const pause = freeze({ shortestMs: outageMs });
+    const title = `${server} pauses for ${outageMs / 1000} s`;
+    await stage.window({ name: 'pause', title, from: server, cause: 'none', outageMs }, async () => {
+      const { elapsedMs } = await stage.inject(pause, server);
+      await stage.observe(Math.max(0, outageMs - elapsedMs));
+      await stage.heal(pause, server);
+      await writersRecover(stage);
+    });
+    await stage.redundant();
+    await stage.settled({ forMs: stage.detectionMs });
+  },
+
+  checks: [noFalseAlarm, ...usualChecks, serviceStays],
+});
