@@ -79,7 +79,7 @@ export const mayImport = {
     'lab/explain lab/fault.ts lab/machines lab/machines/fabric lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/cluster ' +
     'lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
   'lab/run/stage':
-    'lab/explain lab/fault.ts lab/machines lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/cluster lab/run/inspection ' +
+    'lab/checks lab/explain lab/fault.ts lab/machines lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/cluster lab/run/inspection ' +
     'lab/run/observe lab/run/writers lab/scenario.ts lab/stack lab/stack.ts lab/util',
   'lab/run/record':
     'lab/check.ts lab/checks lab/explain lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/analysis lab/run/cluster ' +
@@ -98,6 +98,9 @@ export const mayImport = {
   'lab/campaigns/hunt':
     'lab/campaigns/scheduler lab/campaigns/workers lab/run/cluster lab/run/record ' +
     'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
+  'lab/campaigns/tune':
+    'lab/advice lab/campaigns/scheduler lab/campaigns/workers lab/check.ts lab/checks lab/own-cluster lab/results lab/run/cluster ' +
+    'lab/run/observe lab/run/record lab/scenario.ts lab/software lab/stack lab/stack.ts lab/store lab/util',
   'lab/store': 'lab/results lab/software lab/util',
   'lab/campaigns/nightly/regressions': 'lab/results lab/store lab/util',
   'lab/campaigns/nightly':

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { FaultTargets } from './stack/fault-targets.ts';
-import type { Edition, Erratum, Plan, SettingValue } from './stack/plans/plan.ts';
+import type { Edition, Erratum, Plan, PlanStep, SettingValue } from './stack/plans/plan.ts';
 import type { Platform } from './machines/platforms/platform.ts';
 import type { Timing } from './stack/prediction.ts';
 import type { Workload, WriterData } from './probe.ts';
@@ -215,6 +215,15 @@ interface StackSetup {
    */
   plan(edition: Edition, settings: Settings, secrets: Secrets): Plan;
   readonly secretNames: readonly string[];
+  /** Without it, every change of a setting builds the cluster again. */
+  readonly live?: LiveSettings;
+}
+
+/** How a running cluster takes over new values of some settings. */
+export interface LiveSettings {
+  accepts(name: string): boolean;
+  /** Returns the steps that give a healthy cluster the values of the `changed` settings. */
+  steps(settings: Settings, changed: readonly string[]): PlanStep[];
 }
 
 /** What runs on the cluster, and what faults can act on. `stackOf` derives these from the model. */

@@ -1,4 +1,5 @@
 import { messageOf } from '../util/errors.ts';
+import { groupBy } from '../util/group-by.ts';
 import type { Cell } from '../stack/settings-grid.ts';
 import type { Progress } from '../util/progress.ts';
 import type { RunRecord } from '../results/record.ts';
@@ -15,17 +16,18 @@ export interface SweepWork {
   seed: number;
   /** The number of runs that execute in parallel. */
   jobs: number;
-  /** Runs the scenario once. The first run of a combination provisions its lab. */
+  /** Combinations with the same key share a frozen cluster. By default, each has its own. */
+  labKeyOf?: (cell: Cell) => string;
+  /** Runs the scenario once. The first run on a lab provisions it. */
   run(cell: Cell, repeat: Repeat, progress: Progress): Promise<RunRecord>;
   /** Returns true if the sweep should stop after this run and keep the run's lab. */
   shouldKeepLab?: ((record: RunRecord) => boolean) | undefined;
   removeLab(cell: Cell, progress: Progress): Promise<void>;
 }
 
-/** The cluster of one combination. */
+/** A cluster, and the combinations that run on it. */
 interface SweptLab {
-  cell: Cell;
-  title: string;
+  cells: [Cell, ...Cell[]];
   /** Runs that are waiting or under way. */
   runsLeft: number;
   state: 'new' | 'used' | 'kept' | 'removed';
@@ -34,6 +36,7 @@ interface SweptLab {
 interface SweepTask {
   lab: string;
   swept: SweptLab;
+  cell: Cell;
   /** The number of the repeat, starting at 1. */
   run: number;
 }
@@ -45,23 +48,24 @@ interface SweepTask {
  * @throws InterruptedError when the signal fires, after the labs are removed
  */
 export async function runSweep(work: SweepWork, progress: Progress, signal: AbortSignal): Promise<boolean> {
-  const { cells, repeat, seed, jobs } = work;
-  const labs = cells.map((cell, i): SweptLab => {
-    const title = `${namedValues(cell.at)} (${i + 1} of ${cells.length})`;
-    return { cell, title, runsLeft: repeat, state: 'new' };
-  });
+  const { cells, repeat, seed, jobs, labKeyOf = ({ at }: Cell) => namedValues(at) } = work;
+  const labs = [...groupBy(cells, labKeyOf).values()].map((sharing): SweptLab => ({
+    cells: sharing,
+    runsLeft: sharing.length * repeat,
+    state: 'new',
+  }));
   const removeLab = async (swept: SweptLab, labProgress: Progress): Promise<void> => {
     swept.state = 'removed';
-    await work.removeLab(swept.cell, labProgress).catch((error: unknown) => {
+    await work.removeLab(swept.cells[0], labProgress).catch((error: unknown) => {
       labProgress.note(`its lab could not be removed: ${messageOf(error)}`);
     });
   };
-  const runTask = async ({ swept, run }: SweepTask, inner: Progress): Promise<void> => {
+  const runTask = async ({ swept, cell, run }: SweepTask, inner: Progress): Promise<void> => {
     swept.state = 'used';
-    const record = await work.run(swept.cell, { seed, run, of: repeat }, inner);
+    const record = await work.run(cell, { seed, run, of: repeat }, inner);
     swept.runsLeft -= 1;
     if (cannotComeUp(record))
-      swept.runsLeft -= scheduler.skip((task) => task.swept === swept, 'its lab did not come up').length;
+      swept.runsLeft -= scheduler.skip((task) => task.cell === cell, 'its lab did not come up').length;
     if (work.shouldKeepLab?.(record) === true) {
       swept.state = 'kept';
       scheduler.skip(() => true, 'a lab is kept');
@@ -69,7 +73,7 @@ export async function runSweep(work: SweepWork, progress: Progress, signal: Abor
   };
   const scheduler = openScheduler({
     run: (task: SweepTask) => {
-      const { title } = task.swept;
+      const title = `${namedValues(task.cell.at)} (${cells.indexOf(task.cell) + 1} of ${cells.length})`;
       const stepTitle = repeat === 1 ? title : `${title}, run ${task.run} of ${repeat}`;
       return progress.step(stepTitle, (inner): Promise<void> => runTask(task, inner));
     },
@@ -77,7 +81,8 @@ export async function runSweep(work: SweepWork, progress: Progress, signal: Abor
     signal,
   });
   for (const swept of labs)
-    for (let run = 1; run <= repeat; run++) void scheduler.add({ lab: swept.title, swept, run });
+    for (const cell of swept.cells)
+      for (let run = 1; run <= repeat; run++) void scheduler.add({ lab: labKeyOf(cell), swept, cell, run });
   try {
     await scheduler.untilDone();
   } finally {

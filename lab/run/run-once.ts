@@ -4,11 +4,13 @@ import { whyUnsupported } from '../stack/provider-support.ts';
 import { openStore } from '../store/open-store.ts';
 import { unlessBroken } from '../util/concurrent.ts';
 import { hostWork, labClock } from '../util/time/lab-clock.ts';
+import { inspectedClusterOf } from './cluster/cluster-facts.ts';
 import { collectApplicationLogs, collectLogs, hasFailure } from './cluster/collect-logs.ts';
 import { identityOf, labDirectory, lockLab, markDirty } from './cluster/lab-folder.ts';
 import { pristineLab } from './cluster/life-cycle.ts';
+import { hasLiveSettings } from './cluster/live-settings.ts';
 import type { LabSpec } from './cluster/spec.ts';
-import { readHealthyInspection } from './inspection/inspect-lab.ts';
+import { inspectHealthy, readHealthyInspection } from './inspection/inspect-lab.ts';
 import { startJournal } from './observe/journal.ts';
 import { openSession, type ClientPrograms } from './observe/session.ts';
 import { emptyRecord, recordOfFacts, type RunMaterial } from './record/build-record.ts';
@@ -26,6 +28,7 @@ import { takeFinalReadings } from './stage/after-scenario.ts';
 import { delayFirstFault, drawFaultDelay, type Repeat } from './stage/fault-delay.ts';
 import { playScenario } from './stage/play-scenario.ts';
 import { openStage } from './stage/stage.ts';
+import { trialOf } from './stage/trial.ts';
 
 export interface RunOptions extends SaveOptions {
   /** Earlier runs, to predict the stalls of this one. Runs that are not comparable are ignored. */
@@ -43,6 +46,8 @@ export interface RunOptions extends SaveOptions {
    * of the lab, so that other commands can use it.
    */
   breakpoint?: { atMs: number; pause: () => Promise<unknown> };
+  /** Ends the run with its first window. Nothing is read back, so the run measures only that stall. */
+  isTrial?: boolean;
   clients?: ClientPrograms;
   signal: AbortSignal;
 }
@@ -54,8 +59,18 @@ export interface RunOptions extends SaveOptions {
  * interrupted or hits a bug, if this host cannot run the lab, or if the results folder cannot be written.
  * Once the scenario has begun, it saves everything that was seen before it throws.
  */
-export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOptions): Promise<FinishedRun> {
-  const { outDirectory, earlier = [], repeat, breakpoint, clients, progress, signal } = options;
+export async function runOnce(spec: LabSpec, whole: Scenario, options: RunOptions): Promise<FinishedRun> {
+  const {
+    outDirectory,
+    earlier = [],
+    repeat,
+    breakpoint,
+    isTrial = false,
+    clients,
+    progress,
+    signal,
+  } = options;
+  const scenario = isTrial ? trialOf(whole) : whole;
   const labFolder = labDirectory(spec.home, spec.name);
 
   // 1. Take the lock of the cluster, and make sure that the run can be made and saved.
@@ -74,7 +89,12 @@ export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOpt
   await using captures = options.capture === true ? await openCaptureFolder(outDirectory) : undefined;
   await options.onRestored?.();
   await markDirty(labFolder, scenario.name);
-  const healthy = readHealthyInspection(labFolder);
+  const isChanged = !isTrial && hasLiveSettings(spec);
+  const healthy = isChanged
+    ? await progress.step('inspect the changed cluster', () =>
+        inspectHealthy(inspectedClusterOf(spec, lab), signal),
+      )
+    : readHealthyInspection(labFolder);
 
   // 3. Start the clock of the run, the monitors on the servers, and the writers on the clients.
   const journal = startJournal();
@@ -94,12 +114,12 @@ export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOpt
     await opened.inspector.stop();
 
     // 5. Let the cluster come to rest, read the writes back, and collect the logs.
-    await takeFinalReadings({ ...parts, session, opened, hasRecovered }, played.readings);
+    if (!isTrial) await takeFinalReadings({ ...parts, session, opened, hasRecovered }, played.readings);
     return undefined;
   }).catch((error: unknown) => abortRun(error, played, { journal, progress, signal }));
   const hurry = signal.aborted;
   const { pcaps, ...measured } = await session.close({ hurry });
-  const logs = await collectLogs(lab, spec.stack.logFiles, { hurry });
+  const logs = isTrial ? new Map<string, string>() : await collectLogs(lab, spec.stack.logFiles, { hurry });
   const outages = played.opened?.inspector.inspections ?? [];
   if (outages.length > 0 || hasFailure(journal.events))
     for (const [path, text] of await collectApplicationLogs(lab, signal, healthy?.logs)) logs.set(path, text);

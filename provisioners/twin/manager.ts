@@ -1,7 +1,7 @@
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Ending } from '../../lab/results/phases.ts';
-import type { Secrets, Settings } from '../../lab/stack.ts';
+import type { LiveSettings, Secrets, Settings } from '../../lab/stack.ts';
 import type { HealthCheck, Manager } from '../model/cluster-model.ts';
 import type { Server } from './servers.ts';
 
@@ -15,6 +15,8 @@ export interface ManagerDesign {
   validate(settings: Settings): string[];
   /** Returns the steps that set up the manager. `serves` is a command that succeeds on the active server. */
   steps(settings: Settings, secrets: Secrets, serves: string): PlanStep[];
+  /** Absent if the manager must be restarted for every setting. */
+  live?: LiveSettings;
   /** The events that show that a resource runs. */
   started(resource: Resource): Ending[];
   model(settings: Settings): Manager;

@@ -135,6 +135,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
       )
         .catch(() => [])
         .then((answers) => void (findings = audit(cluster, answers)))),
+    ...(manager.live && { live: manager.live }),
     scripts: () => quotableScripts(cluster.configurations.flatMap(({ sources }) => sources)),
     versionsCommand: versionsOf(recordedPackages),
     phases: (takeover, values) => stack.phases(takeover, values).map(withLine),

@@ -3,6 +3,7 @@ import { emptyRecord } from '../../run/record/build-record.ts';
 import { drawFaultDelay } from '../../run/stage/fault-delay.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
 import type { runOnce } from '../../run/run-once.ts';
+import { frozenSettingsOf } from '../../run/cluster/live-settings.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import { saveRecord } from '../../run/record/save-record.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
@@ -52,7 +53,7 @@ export async function openPool({ home, program, keepsClusters }: PoolOptions): P
   const running = new Set<Promise<unknown>>();
   let homeCount = 0;
   const newHome = (): string => join(folder, String(++homeCount));
-  const keyOf = ({ name, settings }: LabSpec): string => JSON.stringify([name, settings]);
+  const keyOf = (spec: LabSpec): string => JSON.stringify([spec.name, frozenSettingsOf(spec)]);
 
   const attempt = async (
     cluster: PooledCluster,

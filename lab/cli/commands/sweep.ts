@@ -4,6 +4,8 @@ import { cacheFolder } from '../../machines/host/folders.ts';
 import { durationsOf } from '../../campaigns/nightly/plan-night.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { runUnattended } from '../../campaigns/workers/runner.ts';
+import { frozenSettingsOf } from '../../run/cluster/live-settings.ts';
+import { sum } from '../../results/figures.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { axesOf, cellsOf, type Cell } from '../../stack/settings-grid.ts';
@@ -51,7 +53,7 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   const base = subcommand
     .description(
-      'Run a scenario with different settings and plot the stall. Each combination of settings gets a cluster of its own.',
+      'Run a scenario with different settings and plot the stall. Each combination of settings starts from a healthy cluster.',
     )
     .argument('<scenario>', 'name of the scenario (see: lab list scenarios), or a file with your own')
     .argument('[stack]', 'same as --stack')
@@ -101,6 +103,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         repeat,
         seed,
         jobs,
+        labKeyOf: (cell) => labKeyOf(spec, cell),
         run: async (cell, timing, progress) => {
           const record = await runUnattended(
             { ...spec, settings: cell.settings, isTemporary: options.keepFailed !== true },
@@ -136,17 +139,22 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
+function labKeyOf(spec: LabSpec, { settings }: Cell): string {
+  return JSON.stringify(frozenSettingsOf({ ...spec, settings }));
+}
+
 /**
  * Estimates the total time of all runs if they run one at a time. `basis` names the source of the estimate.
  */
 function estimateTotal(
   { env }: CliContext,
-  { stack, edition }: LabSpec,
+  spec: LabSpec,
   scenario: string,
   cells: readonly Cell[],
   repeat: number,
   earlier: readonly RunRecord[],
 ): { seconds: number; basis: string } {
+  const { stack, edition } = spec;
   const known = {
     durations: durationsOf({ cache: cacheFolder(env) }),
     isVirtual: false,
@@ -156,8 +164,10 @@ function estimateTotal(
   const estimates = cells.map(({ settings }) =>
     estimateOf({ stack: stack.name, edition, label: null, scenario, all: settings }, known),
   );
+  const labCount = new Set(cells.map((cell) => labKeyOf(spec, cell))).size;
+  const provisionSeconds = estimates[0]?.provisionSeconds ?? 0;
   return {
-    seconds: estimates.reduce((sum, each) => sum + each.provisionSeconds + repeat * each.runSeconds, 0),
+    seconds: labCount * provisionSeconds + repeat * sum(estimates.map(({ runSeconds }) => runSeconds)),
     basis: [...new Set(estimates.map(({ from }) => from))].join('; '),
   };
 }

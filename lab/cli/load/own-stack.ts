@@ -59,6 +59,7 @@ const StackShape = strictShape({
   plan: method,
   errata: z.array(z.looseObject({})),
   secretNames: z.array(nonEmptyText),
+  live: strictShape({ accepts: method, steps: method }).optional(),
   // Returns the networks, daemons and disks that faults can act on.
   faultTargets: method,
   service: method,

@@ -37,7 +37,7 @@ export function secretsOf(names: readonly string[]): Secrets {
  */
 export async function applyPlan(
   lab: Lab,
-  plan: Plan,
+  plan: Pick<Plan, 'sections'>,
   progress: Progress,
   signal: AbortSignal,
   watch: Pick<StartWatch, 'follow' | 'lastCommandAtMs'> = { follow: () => undefined, lastCommandAtMs: 0 },

@@ -1,8 +1,10 @@
 import type { LabRequest } from '../../provider.ts';
 import { sameSettings } from '../../results/nights/night.ts';
 import { buildSettingsOf, platformOf } from '../../stack/application-settings.ts';
+import type { Settings } from '../../stack.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 import { labSchema, type LabDescription } from './lab-folder.ts';
+import { frozenSettingsOf } from './live-settings.ts';
 import type { LabSpec } from './spec.ts';
 
 export function labRequestOf(spec: LabSpec): LabRequest {
@@ -33,22 +35,24 @@ export function descriptionOf(spec: LabSpec, snapshot: string | null): LabDescri
  * Returns a hash that changes if an update of `lab`, or an edit of the user's stack, would build a different
  * cluster.
  */
-function buildHash(spec: LabSpec): string {
+export function buildHash(spec: LabSpec): string {
   const { topology, platform } = labRequestOf(spec);
   const secrets = Object.fromEntries(spec.stack.secretNames.map((name) => [name, name]));
-  const { sections } = spec.stack.plan(spec.edition, buildSettingsOf(spec.settings), secrets);
+  const { sections } = spec.stack.plan(spec.edition, frozenSettingsOf(spec), secrets);
   const steps = sections.flatMap(({ steps }) => steps.map((step) => ({ ...step, title: '', why: '' })));
   return shortHash(JSON.stringify([steps, topology, platform]), 64);
 }
 
+/** Returns true if the frozen cluster of a lab suits this request. Settings that can change live may differ. */
 export function sameLab(stored: LabDescription, spec: LabSpec): boolean {
+  const frozen = (settings: Settings): Settings => frozenSettingsOf({ ...spec, settings });
   return (
     stored.stack === spec.stack.name &&
     stored.ownStack?.plan === spec.ownStack?.plan && // `plan` is a hash.
     stored.edition === spec.edition &&
     stored.provider === spec.provider.name &&
-    sameSettings(stored.settings, buildSettingsOf(spec.settings)) &&
     'builtFrom' in stored &&
-    stored.builtFrom === buildHash(spec)
+    stored.builtFrom === buildHash(spec) &&
+    sameSettings(frozen(stored.settings), frozen(spec.settings))
   );
 }

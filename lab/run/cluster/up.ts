@@ -10,10 +10,12 @@ import {
   isFromOlderVersion,
   labDirectory,
   markClean,
+  markDirty,
   readLabJson,
   removeLabJson,
   writeLabJson,
   writeUnfinishedJson,
+  type LabDescription,
 } from './lab-folder.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { Lab } from '../../provider.ts';
@@ -30,6 +32,9 @@ import {
   removeHealthyInspection,
   saveHealthyInspection,
 } from '../inspection/inspect-lab.ts';
+import { applyLiveSettings, frozenSettingsOf, hasLiveSettings } from './live-settings.ts';
+import { sameSettings } from '../../results/nights/night.ts';
+import { buildSettingsOf } from '../../stack/application-settings.ts';
 import { tryRestore } from './restore.ts';
 import { applyPlan, secretsOf, usualWaitMs } from './apply-plan.ts';
 import { writeFiles } from '../../util/files/files.ts';
@@ -50,6 +55,8 @@ interface UpOptions {
   /** Called with the console output and log files of a lab that did not become healthy. */
   onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void> | void;
 }
+
+type HealthyLab = Pick<UpOutcome, 'lab' | 'health'>;
 
 interface Startup {
   spec: LabSpec;
@@ -74,22 +81,21 @@ export async function bringUp(
   const startup = { spec, progress, signal, keepsFailedStart, onFailedLogs };
   const startedMs = hostClock.nowMs();
   const directory = labDirectory(spec.home, spec.name);
-  const outcome = (lab: Lab, how: UpOutcome['how'], health: Health): UpOutcome => ({
-    lab,
+  const outcome = (how: UpOutcome['how'], healthy: HealthyLab): UpOutcome => ({
+    ...healthy,
     how,
-    health,
     seconds: (hostClock.nowMs() - startedMs) / 1000,
   });
   const stored = fresh ? undefined : await readLabJson(directory);
   if (stored !== undefined && isFromOlderVersion(stored))
     progress.note('an older version of lab built this cluster; provisioning it again');
   else if (stored !== undefined && sameLab(stored, spec)) {
-    const mayAttach = !pristine && !isDirty(directory);
+    const mayAttach = !pristine && !isDirty(directory) && hasSettings(stored, spec);
     const running = mayAttach ? await provider.attach(labRequestOf(spec), signal) : undefined;
     if (running !== undefined) {
       try {
         const health = await stack.health(running, settings, { thorough: false, isStarting: true, signal });
-        if (health.every((condition) => condition.ok)) return outcome(running, 'attached', health);
+        if (health.every((condition) => condition.ok)) return outcome('attached', { lab: running, health });
         progress.note(`the running lab is not healthy: ${problemsOf(health).join('; ')}`);
       } catch (error) {
         running.close();
@@ -100,25 +106,30 @@ export async function bringUp(
     }
     if (stored.snapshot !== null) {
       const restored = await restore(startup, stored.snapshot);
-      if (restored !== undefined) return outcome(restored.lab, 'restored', restored.health);
+      if (restored !== undefined) return outcome('restored', restored);
       progress.note('provisioning it again');
     }
   }
-  const { lab, health } = await provision(startup, directory);
-  if (!pristine || lab.accelerator !== 'virtual') return outcome(lab, 'provisioned', health);
+  const built = await provision(
+    { ...startup, spec: { ...spec, settings: frozenSettingsOf(spec) } },
+    directory,
+  );
+  if (!pristine || built.lab.accelerator !== 'virtual')
+    return outcome('provisioned', hasLiveSettings(spec) ? await makeReady(startup, built.lab) : built);
   // In virtual time, the first run must start from the snapshot, as later runs do, so that they all give the
   // same result.
-  lab.close();
+  built.lab.close();
   const restored = await restore(startup, healthySnapshot);
   if (restored === undefined) throw new InfrastructureError('the new lab cannot be restored');
-  return outcome(restored.lab, 'provisioned', restored.health);
+  return outcome('provisioned', restored);
+}
+
+function hasSettings(stored: LabDescription, { settings }: LabSpec): boolean {
+  return sameSettings(stored.settings, buildSettingsOf(settings));
 }
 
 /** Restores a lab and waits until it is healthy. Returns undefined if its snapshot is of no use. */
-async function restore(
-  startup: Startup,
-  snapshot: string,
-): Promise<{ lab: Lab; health: Health } | undefined> {
+async function restore(startup: Startup, snapshot: string): Promise<HealthyLab | undefined> {
   const { spec, progress, signal } = startup;
   const directory = labDirectory(spec.home, spec.name);
   if (readHealthyInspection(directory) === undefined) {
@@ -126,9 +137,21 @@ async function restore(
     return undefined;
   }
   const lab = await tryRestore(spec.provider, labRequestOf(spec), snapshot, progress, signal);
-  if (lab === undefined) return undefined;
-  await markClean(directory);
+  return lab && (await makeReady(startup, lab));
+}
+
+/** Gives a cluster that runs as it was frozen its remaining settings, and waits until it is healthy. */
+async function makeReady(startup: Startup, lab: Lab): Promise<HealthyLab> {
+  const { spec, progress, signal } = startup;
+  const directory = labDirectory(spec.home, spec.name);
   try {
+    await markDirty(directory, 'changing its settings');
+    const stored = await readLabJson(directory);
+    if (stored !== undefined && !hasSettings(stored, spec))
+      await writeLabJson(directory, { ...stored, settings: buildSettingsOf(spec.settings) });
+    if (hasLiveSettings(spec))
+      await unlessBroken(lab.broken, signal, (inner) => applyLiveSettings(spec, lab, progress, inner));
+    await markClean(directory);
     return { lab, health: await untilHealthy(startup, lab, { thorough: false }) };
   } catch (error) {
     const failure = await withLogs(startup, lab, error);
@@ -137,7 +160,7 @@ async function restore(
   }
 }
 
-async function provision(startup: Startup, directory: string): Promise<{ lab: Lab; health: Health }> {
+async function provision(startup: Startup, directory: string): Promise<HealthyLab> {
   const { spec, progress, signal } = startup;
   ensureHasImage(spec);
   await spec.provider.destroy(spec.name, { purge: false });

@@ -11,6 +11,8 @@ export interface Repeat {
   /** This is repeat number `run` (starting at 1) out of `of`. */
   run: number;
   of: number;
+  /** The delay as a share of the heartbeat interval. Without it, the delay is drawn from the seed. */
+  share?: number;
 }
 
 /**
@@ -20,8 +22,8 @@ export interface Repeat {
  */
 export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, repeat: Repeat): FaultDelay {
   const heartbeatIntervalMs = stack.manager(settings).heartbeatIntervalMs;
-  const share = seededRandom(repeat.seed, scenario, String(repeat.run));
-  return { ...repeat, heartbeatIntervalMs, waitMs: Math.floor(share * heartbeatIntervalMs) };
+  const { share = seededRandom(repeat.seed, scenario, String(repeat.run)), ...numbers } = repeat;
+  return { ...numbers, heartbeatIntervalMs, waitMs: Math.floor(share * heartbeatIntervalMs) };
 }
 
 /**

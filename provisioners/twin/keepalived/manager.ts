@@ -13,7 +13,7 @@ import { run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
-import { keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
+import { confStep, keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
 import { parseKeepalivedLine, entersFault, lastStateCommand } from '../../../lab/software/keepalived/log.ts';
 import { drbdSilenceMs } from '../../../lab/software/drbd/timers.ts';
 import { advertSecondsOf, detectionTimer } from '../../../lab/software/keepalived/timers.ts';
@@ -42,6 +42,17 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
       }),
       run(layout.nodes, 'Start it on the other server', [startUnit('keepalived.service')]),
     ],
+    live: {
+      accepts: (name) => name === 'advert_int',
+      steps: (settings) => [
+        ...layout.servers.map((server) => confStep(layout, server, settings)),
+        // The pause lets each server hear the other with the new interval.
+        run(layout.nodes, 'Let keepalived read its configuration again', [
+          'systemctl reload keepalived.service',
+          `sleep ${2 * advertSecondsOf(settings)}`,
+        ]),
+      ],
+    },
     started: (resource) => startEvents[kindOf(resource)] ?? [['connection-accepted'], ['service-holder']],
     model: (settings) => modelOf(layout, settings),
   };

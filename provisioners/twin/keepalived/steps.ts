@@ -59,6 +59,10 @@ function hasOneFile([one, other]: Layout['servers']): boolean {
   return one.configuration.keepalived?.source.file === other.configuration.keepalived?.source.file;
 }
 
+export function confStep(layout: Layout, server: Server, settings: Settings): PlanStep {
+  return file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings));
+}
+
 export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
   const { servers, nodes, mainFile, addCaveat } = layout;
   const hasDrbd = layout.storage.resources.length > 0;
@@ -69,7 +73,7 @@ export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] 
     });
   return [
     ...servers.flatMap((server) => [
-      file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings)),
+      confStep(layout, server, settings),
       ...(server.configuration.keepalived?.scripts ?? []).flatMap(({ text: path, at, source }) => {
         if (replacedChecks(layout, server).some((each) => each.at === at)) return [];
         if (source === undefined)

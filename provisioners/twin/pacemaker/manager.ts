@@ -24,6 +24,8 @@ import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
 import { ignoredSettingProblems } from './ignored-settings.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
+import { furtherTokenMs, livePacemaker } from './live-changes.ts';
+import { loadCibSteps } from './load-cib.ts';
 import { metaSetting, preferenceOf, stickinessOf } from './preference.ts';
 import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
 import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
@@ -31,21 +33,9 @@ import { quorumDeviceOf, sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import type { HealthCheck } from '../../model/cluster-model.ts';
 import { checkThat } from '../../parts/guest/conditions.ts';
 import { sbdDisks } from '../shared-disks.ts';
-import { defaultTokenCoefficientMs } from '../../../lab/software/corosync/timers.ts';
 import { dcDeadtimeSeconds } from '../../../lab/software/pacemaker/timers.ts';
 
-const cibFile = '/root/lab-cib.xml';
 const startTimeoutSeconds = 180;
-
-/**
- * Commands that upgrade the CIB. It was read with Pacemaker 2.1, and has elements that 3.0 accepts only after
- * an upgrade.
- */
-const upgrade = [
-  `{ echo '<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">'; cat ${cibFile}; echo '<status/></cib>'; } >${cibFile}.old`,
-  `CIB_file=${cibFile}.old cibadmin --upgrade --force`,
-  `CIB_file=${cibFile}.old cibadmin --query --scope configuration >${cibFile}`,
-];
 
 export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   const { server: preferred, score } = preferenceOf(layout);
@@ -62,11 +52,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
     ],
     steps: (settings, secrets, serves) => [
       ...corosyncSteps(layout, settings, secrets),
-      file(first, cibFile, xmlOf(cibOf(layout, cib, preferred, settings))),
-      run(first, 'Load the configuration', [
-        ...(layout.system.release === 12 ? [] : upgrade),
-        `cibadmin --replace --scope configuration --xml-file ${cibFile}`,
-      ]),
+      ...loadCibSteps(layout, first, xmlOf(cibOf(layout, cib, preferred, settings)), '--replace'),
       wait(first, 'the service to run', `${serves} || { sleep 2; crm_mon -1r; ss -ltn; false; }`, {
         timeoutMs: 1000 * startTimeoutSeconds,
         hopeless: givenUp(
@@ -81,6 +67,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
       ]),
       wait(first, 'Pacemaker to be idle', idleCommand, { usualMs: 5000 }),
     ],
+    live: livePacemaker(layout, cib, preferred),
     health: supportHealth(layout),
     started: ({ id }) => [['resource-started', id]],
     model: (settings) => {
@@ -92,8 +79,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         drbd: leader.primitive,
         promotable: plainWord(leader.outermost, 'the id', layout.mainFile),
         ...(!leader.isPromoted && { anyOf: layout.nodes }),
-        furtherTokenMs:
-          (layout.servers.length - 2) * Number(settings['token_coefficient'] ?? defaultTokenCoefficientMs),
+        furtherTokenMs: furtherTokenMs(layout, settings),
         ...(quorumHelper && { voteMs: numberSetting(settings, 'qdevice.sync_timeout') }),
         fences: fences(settings),
         fenceDelays: (victim) => fenceDelays(layout, victim, settings),

@@ -46,6 +46,12 @@ describe('a sweep', () => {
     ]);
   });
 
+  it('keeps a lab for the next combination that can use it', async () => {
+    const { done, run } = rig({ repeat: 1, labKeyOf: () => 'one' });
+    await run();
+    expect(done).to.deep.equal(['run 3 1/1 seed 7', 'run 5 1/1 seed 7', 'end 3']);
+  });
+
   for (const { name, accelerator, expected } of [
     {
       name: 'continues with the next combination if a lab does not come up',

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
+import { z } from 'zod';
 import { HostError, InterruptedError, InfrastructureError, UsageError } from '../../../../lab/util/errors.ts';
 import {
   isDirty,
@@ -20,6 +21,7 @@ import { saveHealthyInspection } from '../../../../lab/run/inspection/inspect-la
 import { bringUp } from '../../../../lab/run/cluster/up.ts';
 import type { Stack } from '../../../../lab/stack.ts';
 import { pause } from '../../../../lab/util/time/wait.ts';
+import { run } from '../../../../provisioners/parts/guest/steps.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeLab, type FakeMachine } from '../../../fakes/lab.ts';
 import { fakeSpec, fakeStack, heardProgress } from '../../../fakes/stack.ts';
@@ -59,6 +61,39 @@ describe('bringing a lab up', () => {
     const { up, asked } = await rig({ provider: { attach: () => Promise.resolve(lab()) } });
     expect((await up()).how).to.equal('attached');
     expect(asked).to.deep.equal(['attach']);
+  });
+
+  describe('with a setting that a running cluster can take over', () => {
+    const settings = [
+      {
+        name: 'deadtime',
+        description: 'd',
+        defaults: { current: 10, period: 10 },
+        schema: z.coerce.number(),
+      },
+    ];
+    const live: Stack['live'] = {
+      accepts: (name) => name === 'deadtime',
+      steps: ({ deadtime }) => [run(['nfs01'], 'Reload', [`reload ${deadtime}`])],
+    };
+
+    it('restores the frozen cluster, changes it, and notes the value', async () => {
+      const restored = fakeLab().lab;
+      const provider = { restore: () => Promise.resolve(restored), attach: () => Promise.resolve(lab()) };
+      const { spec, asked, directory, progress, controller } = await rig({
+        stack: { settings, live },
+        provider,
+      });
+      const upWith = (deadtime: number) =>
+        bringUp({ ...spec, settings: { deadtime } }, progress, controller.signal);
+      expect((await upWith(4)).how).to.equal('restored');
+      expect(JSON.stringify((restored.machine('nfs01') as FakeMachine).executed)).to.include('reload 4');
+      expect((await readLabJson(directory))?.settings).to.deep.equal({ deadtime: 4 });
+      expect((await upWith(4)).how).to.equal('attached');
+      expect((await upWith(10)).how).to.equal('restored');
+      expect((await readLabJson(directory))?.settings).to.deep.equal({ deadtime: 10 });
+      expect(asked).to.deep.equal(['restore', 'attach', 'restore']);
+    });
   });
 
   it('writes everything to the disks before it freezes a new lab', async () => {

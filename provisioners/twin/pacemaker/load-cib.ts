@@ -1,0 +1,31 @@
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
+import { file, run } from '../../parts/guest/steps.ts';
+import type { Layout } from '../layout.ts';
+
+const cibFile = '/root/lab-cib.xml';
+
+/**
+ * Commands that upgrade the CIB. It was read with Pacemaker 2.1, and has elements that 3.0 accepts only after
+ * an upgrade.
+ */
+const upgrade = [
+  `{ echo '<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">'; cat ${cibFile}; echo '<status/></cib>'; } >${cibFile}.old`,
+  `CIB_file=${cibFile}.old cibadmin --upgrade --force`,
+  `CIB_file=${cibFile}.old cibadmin --query --scope configuration >${cibFile}`,
+];
+
+/** Returns the steps that replace Pacemaker's configuration with this XML, or merge the XML into it. */
+export function loadCibSteps(
+  { system }: Layout,
+  nodes: readonly string[],
+  xml: string,
+  how: '--replace' | '--modify',
+): PlanStep[] {
+  return [
+    file(nodes, cibFile, xml),
+    run(nodes, 'Load the configuration', [
+      ...(system.release === 12 ? [] : upgrade),
+      `cibadmin ${how} --scope configuration --xml-file ${cibFile}`,
+    ]),
+  ];
+}
