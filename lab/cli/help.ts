@@ -16,6 +16,7 @@ export const commandGroups: Readonly<Record<string, Record<string, string>>> = {
     scenario: 'run a failure scenario and measure the clients',
     measure: 'measure the clients of a real cluster while you break it',
     hunt: 'search for faults that lose data or the service',
+    tune: 'find the changes that shorten the stall, and prove them',
     replay: 'repeat a run in virtual time, to the end or to a moment',
     inject: 'break something by hand',
     heal: 'undo what is broken',

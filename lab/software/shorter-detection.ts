@@ -14,6 +14,15 @@ export interface ShorterDetection {
   currentMostSeconds: number;
 }
 
+/** The values that the timer which detects a dead server may have, in the unit of its setting. */
+export interface DetectionValues {
+  least: number;
+  most: number;
+  step: number;
+  /** Returns the assignments for a value, with those of the timers that must follow it. */
+  adviceFor: (value: number) => Advice;
+}
+
 /** Returns the reason and the risk of declaring a server dead after this many seconds of silence. */
 export function aboutDetectionAfter(seconds: number, settings: Settings): Pick<Advice, 'reason' | 'risk'> {
   return {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Edition } from './plans/plan.ts';
-import { withoutImplied } from '../results/implied-settings.ts';
+import { differsBetweenFiles, withoutImplied } from '../results/implied-settings.ts';
 import type { Setting, Settings, Stack } from '../stack.ts';
 import { didYouMean } from '../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
@@ -48,6 +48,23 @@ export function resolveSettings(
   const violations = [...stack.validate(settings), ...unusedSettingMessages(settings)];
   if (violations.length > 0) throw new UsageError(violations.join('\n'), settingsHint(stack));
   return settings;
+}
+
+/**
+ * Returns the settings of a cluster after these `name=value` assignments.
+ * @throws UsageError like `resolveSettings`
+ */
+export function withAssignments(
+  { stack, edition, settings }: { stack: Stack; edition: Edition; settings: Settings },
+  assignments: readonly string[],
+): Settings {
+  if (assignments.length === 0) return settings;
+  // Values on which the user's files disagree must not count as given, or they would be made the same.
+  const kept = Object.entries(settings).filter(
+    ([name]) => name !== 'asWritten' && !differsBetweenFiles(settings, name),
+  );
+  const assigned = assignments.map((each) => each.split(/=(.*)/s, 2) as [string, string]);
+  return resolveSettings(stack, edition, Object.fromEntries([...kept, ...assigned]));
 }
 
 /**

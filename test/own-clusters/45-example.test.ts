@@ -1,9 +1,12 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
+import { execa } from 'execa';
+import { Tuning, worstCrash, type Side } from '../../lab/results/tuning.ts';
 import { storiesOf } from '../../reports/run/story.ts';
 import { verdictSentence } from '../../reports/run/verdict.ts';
 import { lab } from '../e2e/rig.ts';
-import { example, folderWith } from './files.ts';
+import { below, edited, example, filesOf, folderWith } from './files.ts';
 import { notPassed, runOnTwin } from './twin-run.ts';
 
 describe('examples/keepalived', () => {
@@ -20,6 +23,28 @@ describe('examples/keepalived', () => {
     expect(record.phases[0]?.governedBy).to.equal('advert_int=1 (keepalived.conf:12)');
     for (const { acknowledged, readBacks } of record.clients)
       expect(readBacks.filter(({ records }) => records >= Math.max(acknowledged, 20))).to.have.length(3);
+  });
+});
+
+describe('a tuning of examples/keepalived with a slow advert_int', () => {
+  const files = edited(filesOf('keepalived'), 'keepalived.conf', 'advert_int 1', 'advert_int 3');
+  const folder = join(folderWith(below('slow-web', files)), 'slow-web');
+
+  it('writes a patch that applies, and that shortens the stall', async () => {
+    const small = ['--set', 'drbd.size=32', '--set', 'probe.intervalMs=500'];
+    const { status, stdout, stderr } = await lab('tune', folder, '--ride-out', '1.5', '--json', ...small);
+    expect(status, stderr.slice(-3000) + stdout.slice(0, 1000)).to.equal(0);
+    const { files: written, ...json } = JSON.parse(stdout) as { files: { patch: string } };
+    const { changes, proof } = Tuning.parse(json);
+    expect(changes.map(({ set }) => set)).to.deep.equal([['advert_int=1']]);
+    const stallOf = (side: Side) => worstCrash(proof, side)?.stallSeconds ?? NaN;
+    expect(stallOf('after')).to.be.below(stallOf('before') - 3);
+
+    expect(readFileSync(join(folder, 'keepalived.conf'), 'utf8')).to.equal(files['keepalived.conf']);
+    await execa('git', ['apply', written.patch], { cwd: folder });
+    expect(readFileSync(join(folder, 'keepalived.conf'), 'utf8')).to.equal(
+      filesOf('keepalived')['keepalived.conf'],
+    );
   });
 });
 

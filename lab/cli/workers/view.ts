@@ -9,6 +9,8 @@ interface Size {
   /** The total number of runs; Infinity if it is unknown. */
   runs: number;
   jobs: number;
+  /** Replaces the count of runs and the time left, if the runs differ in length. */
+  tally?: () => string;
 }
 
 /**
@@ -39,6 +41,7 @@ export function workersView(options: ScreenOptions & Size): DrawnProgress {
   const tookMs: number[] = [];
   const rows = new Set<Row>();
   const tally = (): string => {
+    if (options.tally !== undefined) return options.tally();
     if (runs === Infinity) return `${tookMs.length} done`;
     const done = `${tookMs.length} of ${runs} runs done`;
     if (tookMs.length === 0 || tookMs.length === runs) return done;

@@ -1,18 +1,36 @@
 import { newValue, type Advice, type Safeguards } from '../../results/advice.ts';
 import type { Settings } from '../../stack.ts';
-import { aboutDetectionAfter, type ShorterDetection } from '../shorter-detection.ts';
+import { aboutDetectionAfter, type DetectionValues, type ShorterDetection } from '../shorter-detection.ts';
 
 /** Below this, heartbeat often declares a busy server dead. */
 const minDeadtime = 4;
 /** In our runs, heartbeat declared a server dead about this long after deadtime had expired. */
 const detectionLagSeconds = 1;
 
+const source = 'the sample ha.cf of heartbeat, deadtime';
+
+function newDeadtime(settings: Settings, to: number, newKeepalive: number) {
+  const { deadtime = '', keepalive = 0, warntime = 0, initdead = 0 } = settings;
+  return newValue('deadtime', String(deadtime), to, [
+    ...(newKeepalive === keepalive ? [] : [`keepalive=${newKeepalive}`]),
+    // Keep warntime below the new deadtime. The setting warntime=0 stands for half of deadtime.
+    ...(Number(warntime) >= to ? ['warntime=0'] : []),
+    ...(to > Number(deadtime) && Number(initdead) < 2 * to ? [`initdead=${2 * to}`] : []),
+  ]);
+}
+
+export function deadtimeValues(settings: Settings): DetectionValues | undefined {
+  if (typeof settings['deadtime'] !== 'number') return undefined;
+  const keepalive = Math.min(Number(settings['keepalive'] ?? 1), 1);
+  const adviceFor = (to: number): Advice => ({ ...newDeadtime(settings, to, keepalive), source });
+  return { least: minDeadtime, most: 300, step: 1, adviceFor };
+}
+
 /** Returns the shorter values of deadtime, least risky first; empty if it is short already, or not set. */
 export function shorterDeadtimes(settings: Settings): ShorterDetection[] {
   const { deadtime } = settings;
   if (typeof deadtime !== 'number') return [];
   const keepalive = Number(settings['keepalive'] ?? 0);
-  const warntime = Number(settings['warntime'] ?? 0);
   const halved = { to: Math.ceil(deadtime / 2), newKeepalive: keepalive };
   const shortest = { to: minDeadtime, newKeepalive: Math.min(keepalive, 1) };
   const candidates = halved.to === shortest.to && keepalive <= 1 ? [halved] : [halved, shortest];
@@ -21,13 +39,9 @@ export function shorterDeadtimes(settings: Settings): ShorterDetection[] {
     .filter(({ to, newKeepalive }) => to >= minDeadtime && to < deadtime && to > 2 * newKeepalive)
     .map(({ to, newKeepalive }) => ({
       advice: {
-        ...newValue('deadtime', deadtime, to, [
-          ...(newKeepalive === keepalive ? [] : [`keepalive=${newKeepalive}`]),
-          // Keep warntime below the new deadtime. The setting warntime=0 stands for half of deadtime.
-          ...(warntime >= to ? ['warntime=0'] : []),
-        ]),
+        ...newDeadtime(settings, to, newKeepalive),
         ...aboutDetectionAfter(to, settings),
-        source: 'the sample ha.cf of heartbeat, deadtime',
+        source,
       },
       leastSeconds: to - newKeepalive + detectionLagSeconds,
       mostSeconds: to + detectionLagSeconds,

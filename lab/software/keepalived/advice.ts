@@ -1,4 +1,14 @@
-import type { Safeguards, Advice } from '../../results/advice.ts';
+import { newValue, type Safeguards, type Advice } from '../../results/advice.ts';
+import type { Settings } from '../../stack.ts';
+import type { DetectionValues } from '../shorter-detection.ts';
+
+/** VRRP version 2 counts whole seconds, in one byte. */
+export function advertValues({ advert_int: from }: Settings): DetectionValues | undefined {
+  if (from === undefined) return undefined;
+  const source = 'keepalived.conf(5), advert_int; RFC 5798, 6.1';
+  const adviceFor = (to: number): Advice => ({ ...newValue('advert_int', String(from), to), source });
+  return { least: 1, most: 255, step: 1, adviceFor };
+}
 
 export const keepalivedSafeguards: Safeguards = {
   twoActive: {

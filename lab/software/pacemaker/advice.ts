@@ -35,6 +35,13 @@ export function shorterFenceDelay(
   return [{ change, risk, source: 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay' }];
 }
 
+export const shorterOperations: Advice = {
+  change: 'shorter timeouts of operations',
+  reason: 'a stop or a monitor that hangs delays the takeover by its timeout',
+  risk: "an operation that is only slow fails, and a failed stop gets its server fenced; a twin's disks are empty, so it cannot show how long yours need",
+  source: 'Pacemaker Explained, "Resource Operations"',
+};
+
 export const pacemakerSafeguards: Safeguards = {
   twoActive: {
     change:

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { Baseline } from '../../../lab/results/nights/baseline.ts';
 import { RunRecord } from '../../../lab/results/record.ts';
 import { RunSummary } from '../../../lab/results/run-summary.ts';
+import { Tuning } from '../../../lab/results/tuning.ts';
 import { NightDocument } from '../../../reports/night/json.ts';
 import { expectGeneratedPage } from '../generated-page.ts';
 
@@ -23,6 +24,7 @@ const declarations = new Map(
     'cluster/inspection',
     'run-summary',
     'nights/baseline',
+    'tuning',
     'nights/night',
     'nights/judgement',
     '../../reports/night/json',
@@ -130,13 +132,14 @@ const eventKinds = source('events/event-kinds')
 describe('docs/record.md', () => {
   it('is what the schemas and their comments say (LAB_UPDATE_GOLDEN=1 writes it)', async () => {
     const text = await expectGeneratedPage('record.md', 'Fields of results', import.meta.filename, [
-      'These are the fields of `record.json`, the index, `report.json` and `baseline.json`. [What the figures mean](measurement.md) defines them, and [Files and formats](files.md#records) has their units and versions.',
+      'These are the fields of `record.json`, the index, `report.json`, `baseline.json` and `tuning.json`. [What the figures mean](measurement.md) defines them, and [Files and formats](files.md#records) has their units and versions.',
       ...sectionsOf('RunRecord', RunRecord),
       '## Events',
       eventKinds.join('\n'),
       ...sectionsOf('RunSummary', RunSummary),
       ...sectionsOf('NightDocument', NightDocument, 'RunSummary'),
       ...sectionsOf('Baseline', Baseline),
+      ...sectionsOf('Tuning', Tuning, 'CheckResult'),
     ]);
     expect(text)
       .to.contain('- `governedBy` (string; optional): The setting that governs')

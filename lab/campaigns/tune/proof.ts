@@ -1,0 +1,77 @@
+import { failedChecks, type Comparison, type Side } from '../../results/tuning.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { Scenario } from '../../scenario.ts';
+import { withAssignments } from '../../stack/settings.ts';
+import type { Measured, Runs } from './runs.ts';
+
+export interface ProofStep {
+  scenario: Scenario;
+  role: Comparison['role'];
+}
+
+export interface ProofPlan {
+  steps: readonly ProofStep[];
+  pauseSeconds: number;
+}
+
+/** The runs of each step of the proof, for the cluster before or after the changes. */
+export type ProofSide = Measured[][];
+
+/** Besides its full run, the crash is tried after these shares of the interval between two heartbeats. */
+const crashMoments = [0, 1 / 3, 2 / 3];
+
+/** Returns an entry for each run of a step. The trials come first, because they get a new lab ready soonest. */
+export function runsOf({ role }: ProofStep): { trialAt?: number }[] {
+  return [...(role === 'crash' ? crashMoments.map((trialAt) => ({ trialAt })) : []), {}];
+}
+
+export function measureSide(
+  runs: Runs,
+  { steps, pauseSeconds }: ProofPlan,
+  side: Side,
+  spec: LabSpec,
+): Promise<ProofSide> {
+  const paused = { ...spec, settings: withAssignments(spec, [`pause.seconds=${pauseSeconds}`]) };
+  const measureStep = async (step: ProofStep): Promise<Measured[]> => {
+    const { scenario, role } = step;
+    const all = runsOf(step).map(({ trialAt }, n) =>
+      runs.measure({
+        title: `${side}: ${scenario.name}${trialAt === undefined ? '' : `, moment ${n + 1}`}`,
+        spec: role === 'pause' ? paused : spec,
+        scenario,
+        trialAt,
+      }),
+    );
+    return (await Promise.all(all)).filter((measured) => measured !== undefined);
+  };
+  return Promise.all(steps.map(measureStep));
+}
+
+export function compare({ steps }: ProofPlan, before: ProofSide, after: ProofSide): Comparison[] {
+  const outcomes = (measured: Measured[] = []) => measured.map(({ outcome }) => outcome);
+  return steps.map((step, n) => ({
+    scenario: step.scenario.name,
+    role: step.role,
+    runs: runsOf(step).length,
+    before: outcomes(before[n]),
+    after: outcomes(after[n]),
+  }));
+}
+
+/** Something that went wrong with the changes, and not without them. */
+export interface Regression {
+  role: Comparison['role'];
+  what: string;
+}
+
+export function regressionIn(proof: readonly Comparison[]): Regression | undefined {
+  return proof.flatMap(({ scenario, role, before, after }): Regression[] => {
+    if (!before.some(({ broken }) => broken === null)) return [];
+    const failedStart = after.find(({ cameUp }) => !cameUp);
+    if (failedStart !== undefined) return [{ role, what: failedStart.broken ?? '' }];
+    const known = failedChecks(before).map(({ name }) => name);
+    return failedChecks(after)
+      .filter(({ name }) => !known.includes(name))
+      .map(({ name, message }) => ({ role, what: `${scenario} failed ${name}: ${message}` }));
+  })[0];
+}

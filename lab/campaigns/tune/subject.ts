@@ -1,0 +1,46 @@
+import type { Advice } from '../../results/advice.ts';
+import type { ChosenChange, DescribedChange, Flaw, Instructions } from '../../results/tuning.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
+
+/** Advice that a tuning may adopt. */
+export interface Change extends Advice {
+  purpose: ChosenChange['purpose'];
+  /** The finding of the audit that it removes. */
+  finding?: string;
+  /** The part of the proof that would show its risk. */
+  riskShowsIn?: 'pause' | 'cut';
+  /** What to try instead if the proof fails. */
+  milder?: Change | undefined;
+}
+
+/** The cluster with some changes. */
+export interface Variant {
+  spec: LabSpec;
+  /** The serious findings and warnings of its audit that lab.yaml does not accept. */
+  flaws: Flaw[];
+  instructions: Instructions;
+}
+
+/** What is tuned: the files of a user's cluster, or a stack with its settings. */
+export interface Subject {
+  /** The changes that follow from the configuration alone: remedies, and recipes such as portblock. */
+  changes: readonly Change[];
+  /** Returns the cluster that is built with these changes. */
+  variant(changes: readonly Change[]): Promise<Variant>;
+  /** Says why the detection of a dead server must not be shortened, e.g. because a cloud asks for it. */
+  whyKeepDetection?: string | undefined;
+  /** True if the user has accepted that the servers may both be active when they lose each other. */
+  acceptsSplitBrain: boolean;
+  assumptions: string[];
+}
+
+export function described({ change, reason, risk, source, set = [], setting }: Advice): DescribedChange {
+  return {
+    change,
+    reason: reason ?? null,
+    risk: risk ?? null,
+    source: source ?? null,
+    set: [...set],
+    setting: setting ?? null,
+  };
+}

@@ -1,0 +1,54 @@
+import { shortSeconds } from '../../results/figures.ts';
+import { failedChecks, worstOutcome, type Comparison, type Tuning } from '../../results/tuning.ts';
+
+type Evidence = Pick<Tuning, 'goal' | 'proof' | 'flaws'> & { acceptsSplitBrain: boolean };
+
+/** Says whether the goal is reached. Nothing counts as reached while a check fails, or a serious flaw remains. */
+export function verdictOf(evidence: Evidence): Pick<Tuning, 'verdict' | 'reasons'> {
+  const gaps = [...new Set(evidence.proof.flatMap(gapsIn))];
+  if (gaps.length > 0) return { verdict: 'unknown', reasons: gaps };
+  const reasons = [...longStalls(evidence), ...failures(evidence), ...seriousFlaws(evidence)];
+  return { verdict: reasons.length === 0 ? 'pass' : 'fail', reasons };
+}
+
+/** Returns what keeps a comparison from proving anything. */
+function gapsIn({ scenario, runs, before, after }: Comparison): string[] {
+  if (before.length < runs || after.length < runs)
+    return ['The time did not suffice for all runs of the proof.'];
+  // If the unchanged cluster does not even start, it has passed no check that could get lost.
+  const unsure = [
+    ...before.filter(({ broken, cameUp }) => cameUp && broken !== null),
+    ...after.filter(({ verdict }) => verdict === 'unknown'),
+  ];
+  return unsure.map(({ broken, cameUp, checks }) => {
+    const check = checks.find(({ verdict }) => verdict === 'unknown');
+    if (!cameUp) return `Nothing could be tried, because ${broken ?? ''}.`;
+    return `A run of ${scenario} has no verdict: ${broken ?? check?.message ?? 'it has no checks'}.`;
+  });
+}
+
+function longStalls({ goal: { maxStallSeconds }, proof }: Evidence): string[] {
+  if (maxStallSeconds === null) return [];
+  return proof.flatMap(({ scenario, after }) => {
+    const { stallSeconds = null, isOpen = false } = worstOutcome(after) ?? {};
+    if (stallSeconds === null || stallSeconds <= maxStallSeconds) return [];
+    const length = `${isOpen ? 'at least ' : ''}${shortSeconds(stallSeconds)}`;
+    return `Clients stall for ${length} in ${scenario}, and the goal is ${maxStallSeconds} s.`;
+  });
+}
+
+function failures({ proof, acceptsSplitBrain }: Evidence): string[] {
+  return proof
+    .filter(({ role }) => role !== 'cut' || !acceptsSplitBrain)
+    .flatMap(({ scenario, after }) =>
+      failedChecks(after).map(({ name, message }) => `${scenario} fails ${name}: ${message}.`),
+    );
+}
+
+function seriousFlaws({ flaws }: Evidence): string[] {
+  return flaws
+    .filter(({ severity }) => severity === 'serious')
+    .map(
+      ({ id, place }) => `The serious finding ${id} (${place}) needs a change that lab cannot make for you.`,
+    );
+}

@@ -1,0 +1,197 @@
+import { rm } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { renderTuningHtml } from '../../../reports/tuning/html.ts';
+import { renderTuning } from '../../../reports/tuning/text.ts';
+import type { ProofStep } from '../../campaigns/tune/proof.ts';
+import { openRuns } from '../../campaigns/tune/runs.ts';
+import { estimateTimeLeft } from '../../campaigns/tune/time-left.ts';
+import { tune, type TuningRequest } from '../../campaigns/tune/tune.ts';
+import { openTuningFolder, type TuningFolder } from '../../campaigns/tune/tuning-folder.ts';
+import type { Goal, Tuning } from '../../results/tuning.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { Scenario } from '../../scenario.ts';
+import { whyUnsupported } from '../../stack/provider-support.ts';
+import { HostError, UsageError, exitCode, inQuotes } from '../../util/errors.ts';
+import { holdLock } from '../../util/files/file-lock.ts';
+import { replaceFile } from '../../util/files/files.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
+import { durationSeconds } from '../../util/time/duration.ts';
+import { prepareHost } from '../labs/ready-host.ts';
+import { labRequest } from '../labs/request.ts';
+import { ensureSuited, scenarioFrom } from '../load/own-scenario.ts';
+import { jobsOption, oneStack, outOption, sameStackOption, setOption, stackArgument } from '../options.ts';
+import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
+import { scenarioNamed } from '../registry.ts';
+import { displayPath } from '../results/print-run.ts';
+import { styleOf, withProgress } from '../terminal/progress.ts';
+import { filesSubject } from '../tune/files-subject.ts';
+import { stackSubject } from '../tune/stack-subject.ts';
+import { jobsOf, withRunner } from '../workers/runner.ts';
+import { workersView } from '../workers/view.ts';
+
+export const examples: Examples = [
+  ['lab tune ./my-cluster', 'as far as is safe, without giving anything up'],
+  ['lab tune ./my-cluster --max-stall 15 --ride-out 4', 'a longer pause may cause a failover'],
+  ['lab tune heartbeat-sarge --ride-out 4', 'settings for a built-in stack'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
+    .description(
+      'Find the changes that remove the flaws of a cluster and shorten its stall, prove them on its twin, and write them as a patch. Your files and servers are not changed. After an interruption, the same command continues.',
+    )
+    .addArgument(stackArgument)
+    .addOption(sameStackOption)
+    .addOption(setOption)
+    .option('--max-stall <seconds>', 'the goal (default: as short as is safe)')
+    .option('--ride-out <seconds>', 'the longest pause that must not cause a failover (default: as before)')
+    .option('--scenarios <names>', 'comma-separated list of further scenarios for the proof')
+    .option('--for <time>', 'start no run that would end later than this, e.g. 1h')
+    .addOption(jobsOption)
+    .addOption(outOption)
+    .action(async (stackArg, _options, command) => {
+      await tuneCluster(context, command.optsWithGlobals(), stackArg);
+    });
+}
+
+type TuneOptions = GlobalOptions & {
+  out: string;
+  stack?: string;
+  set?: string[];
+  maxStall?: string;
+  rideOut?: string;
+  scenarios?: string;
+  for?: string;
+  jobs?: number;
+};
+
+async function tuneCluster(context: CliContext, options: TuneOptions, stackArg?: string): Promise<void> {
+  const rideOutSeconds = rideOutOf(options.rideOut);
+  const limitSeconds = options.for === undefined ? undefined : durationSeconds(options.for, '--for');
+  const stack = oneStack(stackArg, options.stack) ?? context.env['LAB_STACK'];
+  // With a name of its own, the request takes no settings from a lab that is running.
+  const request = await labRequest(context, { ...options, name: 'tune' }, { stack, set: options.set });
+  // The goal is judged for the whole tuning. Each run keeps the limit that follows from its settings.
+  const { maxStallSeconds = request.spec.stack.maxStallSeconds ?? null, ...spec } = request.spec;
+  const goal: Goal = { maxStallSeconds, rideOutSeconds };
+  const steps = await proofSteps(spec, options.scenarios, context.cwd);
+
+  await makeFolder(spec.home, { mode: 0o700 });
+  const copies = join(spec.home, '.tune');
+  await using _lock = await holdLock(`${copies}.lock`, 'tuning a cluster', { what: spec.home });
+  const path = spec.stack.twin?.(spec.settings).path;
+  await rm(copies, { recursive: true, force: true });
+  try {
+    const subject =
+      path === undefined
+        ? stackSubject(spec, context)
+        : await filesSubject({ spec, path, givenSettings: request.givenSettings, copies }, context);
+    const folder = await openTuningFolder(resolve(context.cwd, options.out), spec.stack.name);
+    const tuning = await runTuning(
+      context,
+      options,
+      { spec, folder, limitSeconds },
+      { subject, goal, steps },
+    );
+    await report(context, options, tuning, folder.path);
+    context.exitWith(exitCode[tuning.verdict]);
+  } finally {
+    await rm(copies, { recursive: true, force: true });
+  }
+}
+
+function rideOutOf(text: string | undefined): number | null {
+  if (text === undefined) return null;
+  const seconds = Number(text);
+  if (seconds >= 0.5 && seconds <= 290) return seconds;
+  throw new UsageError(
+    `--ride-out must be a number of seconds from 0.5 to 290, not ${inQuotes(text)}`,
+    'e.g. --ride-out 4',
+  );
+}
+
+/** @throws UsageError or HostError if a scenario cannot run on this cluster */
+async function proofSteps(spec: LabSpec, asked = '', cwd: string): Promise<TuningRequest['steps']> {
+  const suits = (scenario: Scenario): boolean => scenario.unsuited?.(spec) === undefined;
+  const cut =
+    ['fencing-race', 'minority-cut'].map(scenarioNamed).find(suits) ?? scenarioNamed('cluster-link-cut');
+  const usual: TuningRequest['steps'] = [
+    { scenario: scenarioNamed('power-cut'), role: 'crash' },
+    { scenario: scenarioNamed('planned-switchover'), role: 'move' },
+    { scenario: cut, role: 'cut' },
+    { scenario: scenarioNamed('short-pause'), role: 'pause' },
+  ];
+  const names = new Set(asked.split(',').map((name) => name.trim()));
+  const further: ProofStep[] = [];
+  for (const name of names)
+    if (name !== '' && usual.every(({ scenario }) => scenario.name !== name))
+      further.push({ scenario: await scenarioFrom(name, cwd), role: 'asked' });
+  for (const { scenario } of [...usual, ...further]) {
+    ensureSuited(scenario, spec);
+    const why = whyUnsupported(spec.provider, scenario.needs);
+    if (why !== undefined)
+      throw new HostError(`the proof needs ${scenario.name}, but ${why}`, 'use --provider qemu');
+  }
+  return [...usual, ...further];
+}
+
+interface Place {
+  spec: LabSpec;
+  folder: TuningFolder;
+  limitSeconds: number | undefined;
+}
+
+/** The frozen clusters of an unfinished tuning are kept, so that it can continue without building them again. */
+function runTuning(
+  context: CliContext,
+  options: TuneOptions,
+  { spec, folder, limitSeconds }: Place,
+  request: Pick<TuningRequest, 'subject' | 'goal' | 'steps'>,
+): Promise<Tuning> {
+  return withProgress(context, options, async (progress) => {
+    await prepareHost(context, spec, progress);
+    const jobs = await jobsOf(context, options, spec, 16);
+    const timeLeft = estimateTimeLeft(jobs);
+    const screen = { stream: context.stderr, style: styleOf(context, options), runs: Infinity, jobs };
+    const view = options.quiet === true ? progress : workersView({ ...screen, tally: timeLeft.text });
+    const place = { home: spec.home, inWorkers: jobs > 1, keepsClusters: true, view };
+    return await withRunner(context, place, async (runner) => {
+      const { signal } = context;
+      const runs = openRuns({ runner, folder, jobs, limitSeconds, timeLeft, progress: view, signal });
+      try {
+        const tuning = await tune({ ...request, runs, timeLeft });
+        await runs.end({ isFinished: tuning.verdict !== 'unknown' });
+        return tuning;
+      } catch (error) {
+        await runs.end({ isFinished: false });
+        if (signal.aborted) printNote(context, 'The finished runs are saved. The same command continues.');
+        throw error;
+      }
+    });
+  });
+}
+
+async function report(
+  context: CliContext,
+  options: TuneOptions,
+  tuning: Tuning,
+  folder: string,
+): Promise<void> {
+  const [patch, page] = [join(folder, 'tune.patch'), join(folder, 'report.html')];
+  const diff = tuning.instructions?.diff ?? '';
+  if (diff !== '') await replaceFile(patch, diff);
+  await replaceFile(join(folder, 'tuning.json'), `${JSON.stringify(tuning, null, 2)}\n`);
+  await replaceFile(page, renderTuningHtml(tuning));
+  if (options.json === true) {
+    printJson(context, { ...tuning, files: { patch: diff === '' ? null : patch, page } });
+    return;
+  }
+  printColoured(context, `${renderTuning(tuning, layoutOf(context, options))}\n`);
+  if (diff !== '') print(context, `Patch:  ${displayPath(context, patch)}   (git apply, or patch -p1)`);
+  const hasCommands = (tuning.instructions?.commands.length ?? 0) > 0;
+  print(
+    context,
+    `Report: ${displayPath(context, page)}${hasCommands ? '  (with the commands for the running cluster)' : ''}`,
+  );
+}

@@ -1,0 +1,131 @@
+import { join } from 'node:path';
+import { wakeClients } from '../../../provisioners/twin/patch/portblock.ts';
+import { remediesOf } from '../../../provisioners/twin/patch/remedies.ts';
+import { writePatch } from '../../../provisioners/twin/patch/write-patch.ts';
+import type { Change, Subject, Variant } from '../../campaigns/tune/subject.ts';
+import { isGap, type AuditFinding } from '../../own-cluster/audit/finding.ts';
+import type { OwnCluster } from '../../own-cluster/cluster.ts';
+import { usualDeviceSeconds } from '../../own-cluster/fence-agents.ts';
+import { collect } from '../../own-cluster/input/collect.ts';
+import { resourcesOf } from '../../own-cluster/resources.ts';
+import { placeText } from '../../own-cluster/source.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
+import { resolveSettings } from '../../stack/settings.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
+import { auditCluster } from '../audit/audit-cluster.ts';
+import { openCluster, type OpenedCluster } from '../load/open-cluster.ts';
+import { stackFrom } from '../load/own-stack.ts';
+import { assignments } from '../options.ts';
+import type { CliContext } from '../program.ts';
+import { flawsAmong } from './flaws.ts';
+
+export interface FilesRequest {
+  /** The twin of the unchanged files. */
+  spec: LabSpec;
+  path: string;
+  /** The settings that the user gave. They describe the user's system, so they hold before and after. */
+  givenSettings: Readonly<Record<string, unknown>>;
+  /** A private folder for the patched copies of the files. */
+  copies: string;
+}
+
+/** Tunes a user's own files. Each variant is the twin of a patched copy. */
+export async function filesSubject(request: FilesRequest, context: CliContext): Promise<Subject> {
+  const { spec, path } = request;
+  const original = await audited(path, context);
+  const { cluster, findings } = original;
+  const remedies = remediesOf(cluster, findings).changes;
+  const variants = new Map<string, Promise<Variant>>();
+  const instructions = { diff: '', needs: [], commands: [], set: [], unpatched: [] };
+  await spec.stack.audit?.();
+  return {
+    changes: [
+      ...remedies.map((change): Change => ({ ...change, purpose: 'flaw' })),
+      ...wakeClients(cluster).map((change): Change => ({ ...change, purpose: 'stall' })),
+    ],
+    variant: (changes) => {
+      if (changes.length === 0) return Promise.resolve({ spec, flaws: flawsAmong(findings), instructions });
+      const key = shortHash(JSON.stringify(changes), 8);
+      const variant = variants.get(key) ?? patchedVariant(request, original, changes, key, context);
+      variants.set(key, variant);
+      return variant;
+    },
+    whyKeepDetection: cloudOf(cluster),
+    acceptsSplitBrain: findings.some(({ id, accepted }) => id === 'no-fencing' && accepted !== undefined),
+    assumptions: assumptionsOf(request, cluster, findings),
+  };
+}
+
+async function audited(
+  path: string,
+  context: CliContext,
+): Promise<OpenedCluster & { findings: AuditFinding[] }> {
+  const { cwd, signal } = context;
+  const opened = await openCluster(await collect(path, signal), context);
+  const { findings } = await auditCluster(opened, { path, cwd, stackArguments: [path], signal });
+  return { ...opened, findings };
+}
+
+async function patchedVariant(
+  { spec, path, givenSettings, copies }: FilesRequest,
+  { cluster, tools }: OpenedCluster,
+  changes: readonly Change[],
+  key: string,
+  context: CliContext,
+): Promise<Variant> {
+  // A twin is named after its folder.
+  const folder = join(copies, key, spec.stack.name);
+  const instructions = await writePatch(path, cluster, [...changes], folder, tools);
+  const chosen = await stackFrom(folder, context);
+  await chosen.stack.audit?.();
+  // Values from --set and lab.yaml must not override those of the patch.
+  const changed = assignments(changes.flatMap(({ set = [] }) => set));
+  const given = Object.entries({ ...givenSettings, ...changed }).filter(
+    ([name]) => !(name in changed) || chosen.stack.settings.some((each) => each.name === name),
+  );
+  const settings = resolveSettings(chosen.stack, spec.edition, {
+    ...Object.fromEntries(given),
+    ...assignments(instructions.set),
+  });
+  const { findings } = await audited(folder, context);
+  // The audit sees neither the corrections that the patch installs, nor a fence device that is quicker than usual.
+  const hasShortenedDelay = changes.some(({ riskShowsIn }) => riskShowsIn === 'cut');
+  const isDealtWith = ({ id }: AuditFinding): boolean =>
+    id === 'packaged-bug' || (id === 'fence-race' && hasShortenedDelay);
+  const flaws = flawsAmong(findings.filter((each) => !isDealtWith(each)));
+  return { spec: { ...spec, ...chosen, settings }, flaws, instructions };
+}
+
+/** The guides of these clouds ask for a long token timeout, because their maintenance pauses the servers. */
+const cloudAgents = { Azure: /azure/i, AWS: /aws|\bec2$/i, 'Google Cloud': /gce|gcp/i };
+
+function cloudOf({ configurations }: OwnCluster): string | undefined {
+  const types = configurations.flatMap((each) => resourcesOf(each)).map(({ type }) => type);
+  const [cloud] =
+    Object.entries(cloudAgents).find(([, agents]) => types.some((type) => agents.test(type))) ?? [];
+  return (
+    cloud &&
+    `The cluster runs on ${cloud}, whose guides ask for a long token timeout, so lab does not shorten it.`
+  );
+}
+
+function assumptionsOf(
+  { spec }: FilesRequest,
+  cluster: OwnCluster,
+  findings: readonly AuditFinding[],
+): string[] {
+  const deviceSeconds = spec.settings['fence.actSeconds'];
+  const others = (spec.stack.twin?.(spec.settings).set ?? []).filter((each) => !each.startsWith('fence.actSeconds='));
+  const hasDevice = cluster.configurations.some((each) => resourcesOf(each, 'fence').length > 0);
+  const device = `This assumes a fence device that needs ${String(deviceSeconds)} s to cut the power.`;
+  const advice =
+    Number(deviceSeconds) < usualDeviceSeconds
+      ? `lab audit assumes ${usualDeviceSeconds} s, and warns of a fencing delay that is not longer.`
+      : 'Measure yours, and pass it with --set fence.actSeconds.';
+  return [
+    ...(hasDevice && deviceSeconds !== undefined ? [`${device} ${advice}`] : []),
+    ...(others.length === 0 ? [] : [`Both sides also ran with ${others.join(' ')}, which is not in the patch.`]),
+    ...[cloudOf(cluster) ?? []].flat(),
+    ...findings.filter(isGap).map((gap) => `The audit is incomplete at ${placeText(gap)}: ${gap.message}`),
+  ];
+}

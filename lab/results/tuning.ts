@@ -1,0 +1,154 @@
+import { z } from 'zod';
+import { distinctBy } from '../util/distinct-by.ts';
+import { highest } from './figures.ts';
+import { CheckResult, Verdict } from './record.ts';
+
+/** What a tuning keeps of a run. */
+export const Outcome = z.strictObject({
+  scenario: z.string(),
+  /** The folder of the run, relative to that of the tuning. */
+  folder: z.string(),
+  /** True if the run ended when the clients wrote again, so that it measured only the stall. */
+  isTrial: z.boolean(),
+  /** For a trial, `pass` means that its stall was measured soundly. */
+  verdict: Verdict,
+  /** Why the test setup failed, or the cluster did not start. */
+  broken: z.string().nullable(),
+  /** False if the cluster did not even start. */
+  cameUp: z.boolean(),
+  checks: z.array(CheckResult),
+  /** True if a client held a file lock, so that `locks-kept` had something to check. */
+  hasLockTest: z.boolean(),
+  /** The longest stall of any client; null if none was measured. */
+  stallSeconds: z.number().nullable(),
+  /** True if the clients were still blocked when the run gave up, so that the stall is a lower bound. */
+  isOpen: z.boolean(),
+  phases: z.array(
+    z.strictObject({ name: z.string(), seconds: z.number(), governedBy: z.string().nullable() }),
+  ),
+  /** The stand-ins of a twin on which the run depended. */
+  restsOn: z.array(z.string()),
+});
+export type Outcome = z.infer<typeof Outcome>;
+
+/** A scenario of the proof. Each side has one full run. The crash also has trials at other moments. */
+export const Comparison = z.strictObject({
+  scenario: z.string(),
+  role: z.enum(['crash', 'move', 'cut', 'pause', 'asked']),
+  /** How many runs each side needs. */
+  runs: z.int(),
+  before: z.array(Outcome),
+  after: z.array(Outcome),
+});
+export type Comparison = z.infer<typeof Comparison>;
+
+const DescribedChange = z.strictObject({
+  change: z.string(),
+  /** What is wrong without it. */
+  reason: z.string().nullable(),
+  /** What the user gives up; null for nothing. */
+  risk: z.string().nullable(),
+  source: z.string().nullable(),
+  /** The arguments of `--set` that make the change, if there are any. */
+  set: z.array(z.string()),
+  /** The setting that matters most. */
+  setting: z.strictObject({ name: z.string(), from: z.string(), to: z.string() }).nullable(),
+});
+export type DescribedChange = z.infer<typeof DescribedChange>;
+
+const ChosenChange = DescribedChange.extend({
+  /** `flaw`: it removes a finding; `stall`: it shortens the stall; `pause`: it rides out a longer pause. */
+  purpose: z.enum(['flaw', 'stall', 'pause']),
+  finding: z.string().nullable(),
+  /** How much shorter the stall of a trial was than without it and the later changes; null if not measured. */
+  gainSeconds: z.number().nullable(),
+});
+export type ChosenChange = z.infer<typeof ChosenChange>;
+
+export const OperatorStep = z.strictObject({
+  /** E.g. `one server` or `every server`. */
+  on: z.string(),
+  command: z.string(),
+  restarts: z.string().nullable(),
+  why: z.string().optional(),
+});
+export type OperatorStep = z.infer<typeof OperatorStep>;
+
+/** How the user makes the changes. */
+export const Instructions = z.strictObject({
+  /** A unified diff of the user's files; empty for a built-in stack. */
+  diff: z.string(),
+  /** What must be done on the user's system first. */
+  needs: z.array(OperatorStep),
+  /** The commands for the running cluster. */
+  commands: z.array(OperatorStep),
+  /** The arguments of `--set` that the changed cluster needs besides its files. */
+  set: z.array(z.string()),
+  /** Changes that the diff lacks. */
+  unpatched: z.array(z.strictObject({ change: z.string(), why: z.string() })),
+});
+export type Instructions = z.infer<typeof Instructions>;
+
+export const Flaw = z.strictObject({
+  id: z.string(),
+  severity: z.string(),
+  /** E.g. `crm.txt:7`. */
+  place: z.string(),
+  message: z.string(),
+  remedy: z.string(),
+});
+export type Flaw = z.infer<typeof Flaw>;
+
+export const Goal = z.strictObject({
+  maxStallSeconds: z.number().nullable(),
+  /** The pause that the cluster must ride out; null if that is every pause that it rode out before. */
+  rideOutSeconds: z.number().nullable(),
+});
+export type Goal = z.infer<typeof Goal>;
+
+/** The contents of tuning.json, and the output of `lab tune --json`. */
+export const Tuning = z.strictObject({
+  schema: z.literal(1),
+  stack: z.string(),
+  /** The user's files; null for a stack that is not a twin. */
+  path: z.string().nullable(),
+  goal: Goal,
+  /** `pass` if the goal is reached, `fail` if it is not, and `unknown` if the proof is incomplete. */
+  verdict: Verdict,
+  /** Why the verdict is not `pass`. */
+  reasons: z.array(z.string()),
+  /** The pause that was tried, and the longest that the timers allow before and after. */
+  pause: z.strictObject({ triedSeconds: z.number(), beforeSeconds: z.number(), afterSeconds: z.number() }),
+  changes: z.array(ChosenChange),
+  /** null if nothing is to be changed, or if the changes are not proven. */
+  instructions: Instructions.nullable(),
+  /** Changes that were tried, and left out. */
+  dropped: z.array(DescribedChange.extend({ why: z.string() })),
+  /** Changes that give something up, or that a twin cannot prove. They are not in the patch. */
+  offers: z.array(DescribedChange),
+  /** The serious findings and the warnings that the audit has after the changes. */
+  flaws: z.array(Flaw),
+  proof: z.array(Comparison),
+  /** What the result assumes about the user's system. */
+  assumptions: z.array(z.string()),
+  /** The time of the host for the search alone, and for everything. */
+  took: z.strictObject({ searchSeconds: z.number(), seconds: z.number() }),
+});
+export type Tuning = z.infer<typeof Tuning>;
+
+export type Side = 'before' | 'after';
+
+/** Returns the run with the longest stall. */
+export function worstOutcome(outcomes: readonly Outcome[]): Outcome | undefined {
+  return highest(outcomes, ({ stallSeconds }) => stallSeconds ?? -1);
+}
+
+export function worstCrash(proof: readonly Comparison[], side: Side): Outcome | undefined {
+  return worstOutcome(proof.find(({ role }) => role === 'crash')?.[side] ?? []);
+}
+
+/** Returns the checks that have failed in any of these runs, each once. */
+export function failedChecks(outcomes: readonly Outcome[]): CheckResult[] {
+  const failed = outcomes.flatMap(({ checks }) => checks).filter(({ verdict }) => verdict === 'fail');
+  return distinctBy(failed, ({ name }) => name);
+}

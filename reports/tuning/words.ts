@@ -1,0 +1,105 @@
+import { shortSeconds } from '../../lab/results/figures.ts';
+import type { Verdict } from '../../lab/results/record.ts';
+import {
+  failedChecks,
+  worstCrash,
+  worstOutcome,
+  type ChosenChange,
+  type Comparison,
+  type DescribedChange,
+  type Outcome,
+  type Tuning,
+} from '../../lab/results/tuning.ts';
+import { counted } from '../../lab/util/text/counted.ts';
+import { listed } from '../shared/figures.ts';
+
+export function verdictWord({ verdict, goal }: Tuning): string {
+  const words: Record<Verdict, string> = {
+    pass: goal.maxStallSeconds === null ? 'DONE' : 'REACHED',
+    fail: 'NOT REACHED',
+    unknown: 'UNKNOWN',
+  };
+  return words[verdict];
+}
+
+function stallText(outcome: Outcome | undefined): string | undefined {
+  if (typeof outcome?.stallSeconds !== 'number') return undefined;
+  return `${outcome.isOpen ? 'over ' : ''}${shortSeconds(outcome.stallSeconds)}`;
+}
+
+export function headlineOf({ verdict, proof, changes }: Tuning): string {
+  const [before, after] = [stallText(worstCrash(proof, 'before')), stallText(worstCrash(proof, 'after'))];
+  if (verdict === 'unknown' || after === undefined) return 'the proof is incomplete, so there is no patch';
+  const stall = `clients stalled for up to ${after} when a server died`;
+  if (changes.length === 0) return `${stall}; lab found no safe change`;
+  return before === undefined ? stall : `${stall}; it was ${before}`;
+}
+
+/** Says what the runs with the changes have shown, and which pause the cluster rides out. */
+export function provenSentences({ verdict, proof, pause, changes, path }: Tuning): string[] {
+  if (verdict === 'unknown') return [];
+  const checks = proof.flatMap(({ after }) => after).flatMap((outcome) => outcome.checks);
+  const hasPassed = (name: string): boolean => {
+    const results = checks.filter((check) => check.name === name);
+    return results.length > 0 && results.every((check) => check.verdict === 'pass');
+  };
+  const hasTestedLocks = proof.some(({ after }) => after.some(({ hasLockTest }) => hasLockTest));
+  const facts = [
+    ...(hasPassed('no-acknowledged-write-lost') ? ['no lost writes'] : []),
+    ...(hasPassed('locks-kept') && hasTestedLocks ? ['no lost locks'] : []),
+    ...(hasPassed('no-false-alarm') ? [`no takeover for a pause of ${pause.triedSeconds} s`] : []),
+  ];
+  const subject =
+    changes.length === 0 ? 'as it is' : path === null ? 'with the new settings' : 'on the patched files';
+  const earlier =
+    pause.afterSeconds === pause.beforeSeconds ? 'as before' : `instead of ${pause.beforeSeconds} s`;
+  return [
+    ...(facts.length === 0 ? [] : [`Tried ${subject}: ${listed(facts)}.`]),
+    ...(hasPassed('no-false-alarm')
+      ? [
+          `The timers allow a pause of ${pause.afterSeconds} s, ${earlier}. A longer one can cause a failover.`,
+        ]
+      : []),
+  ];
+}
+
+/** Shows a new value as `token 3000 -> 2000`, unless the change is described in words. */
+export function changeText({ change, setting, set }: DescribedChange): string {
+  if (setting === null || change !== set.join(' ')) return change;
+  return [`${setting.name} ${setting.from} -> ${setting.to}`, ...set.slice(1)].join(', ');
+}
+
+export function gainText({ purpose, finding, gainSeconds }: ChosenChange): string {
+  if (purpose === 'flaw') return finding === null ? 'safety' : `removes ${finding}`;
+  if (purpose === 'pause') return 'a longer pause';
+  return gainSeconds === null ? 'time, with the others' : shortSeconds(gainSeconds);
+}
+
+export function scenarioText({ scenario, role, runs }: Comparison, { pause }: Tuning): string {
+  if (role === 'pause') return `${scenario} (${pause.triedSeconds} s)`;
+  return runs === 1 ? scenario : `${scenario} (${counted(runs, 'moment')})`;
+}
+
+/** Returns the longest stall of these runs and their verdict, e.g. `26.9 s, fails locks-kept`. */
+export function outcomeText(outcomes: readonly Outcome[]): string {
+  if (outcomes.length === 0) return 'not run';
+  if (outcomes.some(({ cameUp }) => !cameUp)) return 'does not start';
+  const failed = failedChecks(outcomes).map(({ name }) => name);
+  const isWhole =
+    outcomes.every(({ verdict }) => verdict === 'pass') && outcomes.some(({ isTrial }) => !isTrial);
+  const verdict = failed.length > 0 ? `fails ${failed.join(', ')}` : isWhole ? 'pass' : 'unknown';
+  return [stallText(worstOutcome(outcomes)) ?? [], verdict].flat().join(', ');
+}
+
+/** The caveats of the result: what it assumes, and the stand-ins of the twin on which its runs depended. */
+export function cautionsOf({ assumptions, proof, verdict }: Tuning): string[] {
+  const standIns = [...new Set(proof.flatMap(({ after }) => after).flatMap(({ restsOn }) => restsOn))];
+  const cut = proof.find(({ role }) => role === 'cut');
+  const isCutAccepted = verdict === 'pass' && failedChecks(cut?.after ?? []).length > 0;
+  return [
+    ...(isCutAccepted ? [`${cut?.scenario ?? ''} still fails, which lab.yaml accepts with no-fencing.`] : []),
+    ...assumptions,
+    ...(standIns.length === 0 ? [] : [`The proof rests on ${standIns.join('; ')}.`]),
+    'The figures are from virtual machines with empty disks. Confirm them with lab measure.',
+  ];
+}

@@ -1,0 +1,122 @@
+import { outcomeOf } from '../../../../lab/campaigns/tune/outcome.ts';
+import type { RunRequest, Runs } from '../../../../lab/campaigns/tune/runs.ts';
+import type { Change, Subject } from '../../../../lab/campaigns/tune/subject.ts';
+import { estimateTimeLeft } from '../../../../lab/campaigns/tune/time-left.ts';
+import { tune } from '../../../../lab/campaigns/tune/tune.ts';
+import { scenarioNamed } from '../../../../lab/cli/registry.ts';
+import type { Tools } from '../../../../lab/own-cluster/tools/sandbox.ts';
+import type { CheckResult, RunRecord } from '../../../../lab/results/record.ts';
+import type { Flaw, Goal, Tuning } from '../../../../lab/results/tuning.ts';
+import type { LabSpec } from '../../../../lab/run/cluster/spec.ts';
+import type { Settings } from '../../../../lab/stack.ts';
+import { withAssignments } from '../../../../lab/stack/settings.ts';
+import { exampleRecord } from '../../../fixtures/record.ts';
+import { filesOf } from '../../../own-clusters/files.ts';
+import { plannedTwin } from '../../provisioners/twin/planned-twin.ts';
+
+export const remedy: Change = { change: 'move the state', purpose: 'flaw', finding: 'state-stays-behind' };
+export const portblock: Change = { change: 'wake the clients', purpose: 'stall' };
+const delay = 'power-nfs1.pcmk_delay_base';
+
+/** A cluster whose figures are known beforehand. */
+export interface World {
+  set?: Settings;
+  goal?: Partial<Goal>;
+  subject?: Partial<Subject>;
+  flaws?: (changes: readonly Change[]) => Flaw[];
+  /** When clients try again, unless portblock wakes them. */
+  retries?: number[];
+  /** Changes a run, or leaves it out. */
+  twist?: (record: RunRecord, has: (change: Change) => boolean) => RunRecord | undefined;
+}
+
+export function failing(record: RunRecord, name: string): RunRecord {
+  const check: CheckResult = { name, verdict: 'fail', message: 'it went wrong' };
+  return {
+    ...record,
+    verdict: 'fail',
+    checks: [...record.checks.filter((each) => each.name !== name), check],
+  };
+}
+
+/** A takeover takes the detection, the fencing delay and 6 s. Without the remedy, a crash loses a lock. */
+function recordOf({ spec, scenario, trialAt }: RunRequest, world: World): RunRecord | undefined {
+  const { stack, settings } = spec;
+  const has = ({ change }: Change): boolean => spec.name.includes(change);
+  const detect = stack.manager(settings).detectionMs / 1000;
+  const fence = Number.parseInt(String(settings[delay]));
+  const back = detect + fence + 6;
+  const crash = has(portblock) ? back : ((world.retries ?? [13.3, 26.7]).find((at) => at >= back) ?? back);
+  const stallSeconds = scenario.name === 'power-cut' ? crash : 5;
+  const example = exampleRecord();
+  const [window] = example.windows;
+  const [phase] = window?.phases ?? [];
+  if (window === undefined || phase === undefined) throw new Error('the example has no phase');
+  const phases = [
+    { ...phase, name: 'detect', seconds: detect, setting: 'token', governedBy: `token=${settings['token']}` },
+    { ...phase, name: 'fence', seconds: fence, setting: delay, governedBy: `${delay}=${settings[delay]}` },
+  ];
+  const names = [
+    'measurement-sound',
+    'no-acknowledged-write-lost',
+    ...(scenario.name === 'short-pause' ? ['no-false-alarm'] : []),
+  ];
+  let record: RunRecord = {
+    ...example,
+    scenario: scenario.name,
+    settings,
+    verdict: 'pass',
+    checks: names.map((name) => ({ name, verdict: 'pass', message: 'fine' })),
+    windows: example.windows.map((each, n) =>
+      n === 0 ? { ...window, stallSeconds, phases } : { ...each, stallSeconds: 0, phases: [] },
+    ),
+  };
+  if (scenario.name === 'power-cut' && trialAt === undefined && !has(remedy))
+    record = failing(record, 'locks-kept');
+  if (Number(settings['pause.seconds']) > detect) record = failing(record, 'no-false-alarm');
+  return world.twist === undefined ? record : world.twist(record, has);
+}
+
+/** Tunes the twin of examples/lost-locks, with calculated runs instead of real ones. */
+export async function tuneModel(tools: Tools, world: World): Promise<Tuning & { trials: string[] }> {
+  const { stack, settings } = await plannedTwin(tools, filesOf('lost-locks'), world.set);
+  const original = { stack: { ...stack }, edition: 'current', settings } as LabSpec;
+  const trials: string[] = [];
+  const runs: Runs = {
+    measure: (request) => {
+      if (request.title.startsWith('try')) trials.push(request.title);
+      const record = recordOf(request, world);
+      return Promise.resolve(
+        record && { record, outcome: outcomeOf(record, 'run', request.trialAt !== undefined) },
+      );
+    },
+    end: () => Promise.resolve(),
+  };
+  const subject: Subject = {
+    changes: [remedy, portblock],
+    variant: (changes) => {
+      const set = changes.flatMap((change) => change.set ?? []);
+      const name = changes.map(({ change }) => change).join('\n');
+      return Promise.resolve({
+        spec: { ...original, name, settings: withAssignments(original, set) },
+        flaws: world.flaws?.(changes) ?? [],
+        instructions: { diff: name, needs: [], commands: [], set, unpatched: [] },
+      });
+    },
+    acceptsSplitBrain: false,
+    assumptions: [],
+    ...world.subject,
+  };
+  const tuning = await tune({
+    subject,
+    goal: { maxStallSeconds: null, rideOutSeconds: null, ...world.goal },
+    steps: [
+      { scenario: scenarioNamed('power-cut'), role: 'crash' },
+      { scenario: scenarioNamed('fencing-race'), role: 'cut' },
+      { scenario: scenarioNamed('short-pause'), role: 'pause' },
+    ],
+    runs,
+    timeLeft: estimateTimeLeft(1),
+  });
+  return { ...tuning, trials };
+}

@@ -1,0 +1,181 @@
+import { expect } from 'chai';
+import { Tuning, worstCrash } from '../../../../lab/results/tuning.ts';
+import { renderTuningHtml } from '../../../../reports/tuning/html.ts';
+import { renderTuning } from '../../../../reports/tuning/text.ts';
+import { expectGolden } from '../../../golden.ts';
+import { storedTools } from '../../audit/stored-tools.ts';
+import { failing, portblock, remedy, tuneModel, type World } from './model.ts';
+
+const quickDevice = { 'fence.actSeconds': 0 };
+const changesOf = ({ changes }: Tuning) => changes.map(({ change }) => change);
+const usual = [remedy.change, portblock.change];
+const shorterDelay = 'power-nfs1.pcmk_delay_base=3s';
+const flaw = (id: string, severity: string) => ({
+  id,
+  severity,
+  place: 'crm.txt:1',
+  message: 'M.',
+  remedy: 'R.',
+});
+
+describe('a tuning', function () {
+  const tools = storedTools(this, 'tune');
+  const tuned = (world: World) => tuneModel(tools, world);
+
+  it('calculates the timers, and needs one trial for each', async () => {
+    const { trials, ...tuning } = await tuned({ set: quickDevice, goal: { rideOutSeconds: 4 } });
+    expect(changesOf(tuning)).to.deep.equal([...usual, shorterDelay, 'token=2150']);
+    expect(tuning.changes.map(({ gainSeconds }) => gainSeconds?.toFixed(2))).to.deep.equal([
+      undefined,
+      '9.10',
+      '2.00',
+      '1.87',
+    ]);
+    expect(trials).to.have.length(4);
+    expect(worstCrash(tuning.proof, 'before')?.stallSeconds).to.equal(26.7);
+    expect(worstCrash(tuning.proof, 'after')?.stallSeconds).to.be.closeTo(13.73, 0.001);
+    expect(tuning.pause).to.deep.equal({ triedSeconds: 4, beforeSeconds: 5.6, afterSeconds: 4 });
+    expect(Tuning.parse(tuning).verdict).to.equal('pass');
+  });
+
+  it('keeps the detection without --ride-out, and a delay that the device needs', async () => {
+    const tuning = await tuned({ goal: { maxStallSeconds: 10 } });
+    expect(changesOf(tuning)).to.deep.equal(usual);
+    expect(tuning.pause).to.deep.equal({ triedSeconds: 5.6, beforeSeconds: 5.6, afterSeconds: 5.6 });
+    expect(tuning.verdict).to.equal('fail');
+    expect(tuning.reasons).to.deep.equal(['Clients stall for 17.6 s in power-cut, and the goal is 10 s.']);
+    expect(tuning.instructions?.diff).to.include(portblock.change);
+    expect(tuning.offers.map(({ setting }) => setting?.name)).to.include('token');
+  });
+
+  it('keeps the detection on a cloud that asks for it, and does not offer it either', async () => {
+    const tuning = await tuned({ goal: { rideOutSeconds: 4 }, subject: { whyKeepDetection: 'Azure' } });
+    expect(changesOf(tuning)).to.deep.equal(usual);
+    expect(tuning.offers.map(({ setting }) => setting?.name)).to.not.include('token');
+  });
+
+  it('gives up no more than the goal needs', async () => {
+    const tuning = await tuned({ set: quickDevice, goal: { rideOutSeconds: 4, maxStallSeconds: 17 } });
+    expect(changesOf(tuning)).to.deep.equal([...usual, shorterDelay]);
+  });
+
+  it('adds a spare change if the proof misses the goal without it', async () => {
+    // Only the first crash with the shorter delay, which is its trial, is as quick as calculated.
+    let crashes = 0;
+    const twist: World['twist'] = (record) => {
+      if (record.settings['power-nfs1.pcmk_delay_base'] !== '3s' || ++crashes === 1) return record;
+      const windows = record.windows.map((each) => ({ ...each, stallSeconds: (each.stallSeconds ?? 0) + 2 }));
+      return { ...record, windows };
+    };
+    const tuning = await tuned({ set: quickDevice, goal: { rideOutSeconds: 4, maxStallSeconds: 17 }, twist });
+    expect([tuning.verdict, changesOf(tuning)]).to.deep.equal([
+      'pass',
+      [...usual, shorterDelay, 'token=2150'],
+    ]);
+  });
+
+  it('lengthens the detection for a longer pause', async () => {
+    const tuning = await tuned({ goal: { rideOutSeconds: 10 } });
+    expect(changesOf(tuning)).to.deep.equal([...usual, 'token=5200']);
+    expect(tuning.proof.at(-1)?.before[0]?.verdict).to.equal('fail');
+    expect(tuning.verdict).to.equal('pass');
+  });
+
+  it('keeps two timers of which neither gains alone', async () => {
+    const world = {
+      set: quickDevice,
+      goal: { rideOutSeconds: 4 },
+      retries: [14, 28],
+      subject: { changes: [remedy] },
+    };
+    expect(changesOf(await tuned(world))).to.deep.equal([remedy.change, shorterDelay, 'token=2150']);
+  });
+
+  it('drops timers that the retries of the clients swallow', async () => {
+    const tuning = await tuned({
+      set: quickDevice,
+      goal: { rideOutSeconds: 4 },
+      subject: { changes: [remedy] },
+    });
+    expect(changesOf(tuning)).to.deep.equal([remedy.change]);
+    expect(tuning.dropped.map(({ change }) => change)).to.deep.equal([shorterDelay, 'token=2150']);
+  });
+
+  it('drops a recipe that gains nothing', async () => {
+    expect(changesOf(await tuned({ retries: [] }))).to.deep.equal([remedy.change]);
+  });
+
+  it('drops a recipe with which the cluster does not start', async () => {
+    const broken = { broken: 'the lab did not come up: no client can mount', accelerator: 'none' };
+    const tuning = await tuned({
+      twist: (record, has) => (has(portblock) ? { ...record, ...broken } : record),
+    });
+    expect(changesOf(tuning)).to.deep.equal([remedy.change]);
+    expect(tuning.dropped[0]?.why).to.include('no client can mount');
+  });
+
+  it('takes back a fencing delay with which the active server loses the race', async () => {
+    const twist: World['twist'] = (record) =>
+      record.scenario === 'fencing-race' && record.settings['power-nfs1.pcmk_delay_base'] === '3s'
+        ? failing(record, 'active-server-survives')
+        : record;
+    const tuning = await tuned({ set: quickDevice, goal: { rideOutSeconds: 4 }, twist });
+    expect([tuning.verdict, changesOf(tuning)]).to.deep.equal(['pass', [...usual, 'token=2150']]);
+    expect(tuning.dropped[0]?.why).to.include('fencing-race failed active-server-survives');
+  });
+
+  it('tries a milder token if the calculated one does not ride out the pause', async () => {
+    const twist: World['twist'] = (record) =>
+      record.scenario === 'short-pause' && record.settings['token'] === 2150
+        ? failing(record, 'no-false-alarm')
+        : record;
+    const tuning = await tuned({ goal: { rideOutSeconds: 4 }, twist });
+    expect([tuning.verdict, changesOf(tuning)]).to.deep.equal(['pass', [...usual, 'token=2650']]);
+  });
+
+  it('takes back a change for which the audit has a new finding', async () => {
+    const tuning = await tuned({
+      flaws: (changes) => (changes.includes(portblock) ? [flaw('rejected', 'warning')] : []),
+    });
+    expect(changesOf(tuning)).to.deep.equal([remedy.change]);
+  });
+
+  it('has not reached its goal while a check fails that failed before', async () => {
+    const twist: World['twist'] = (record) =>
+      record.scenario === 'fencing-race' ? failing(record, 'never-two-active') : record;
+    const tuning = await tuned({ twist });
+    expect([tuning.verdict, changesOf(tuning)]).to.deep.equal(['fail', usual]);
+    expect(tuning.reasons).to.deep.equal(['fencing-race fails never-two-active: it went wrong.']);
+    expect((await tuned({ twist, subject: { acceptsSplitBrain: true } })).verdict).to.equal('pass');
+  });
+
+  it('has not reached its goal while a serious finding remains', async () => {
+    expect((await tuned({ flaws: () => [flaw('no-fencing', 'serious')] })).verdict).to.equal('fail');
+    expect((await tuned({ flaws: () => [flaw('one-link', 'warning')] })).verdict).to.equal('pass');
+  });
+
+  it('tells what was reached, and what remains', async () => {
+    const reached = await tuned({ set: quickDevice, goal: { rideOutSeconds: 4, maxStallSeconds: 14 } });
+    const missed = await tuned({ goal: { maxStallSeconds: 10 }, flaws: () => [flaw('one-link', 'warning')] });
+    const texts = [reached, missed].map((each) => renderTuning(each, { colour: false, width: 100 }));
+    expectGolden('tune/terminal.txt', texts.join('\n\n'));
+  });
+
+  it("escapes the user's files on the page", async () => {
+    const page = renderTuningHtml(
+      await tuned({ subject: { changes: [{ ...remedy, change: '+<script>' }] } }),
+    );
+    expect(page).to.include('<ins>+&lt;script&gt;</ins>').and.not.include('<script>');
+  });
+
+  for (const [what, changed] of [
+    ['is missing', undefined],
+    ['has no verdict', { verdict: 'unknown', broken: 'a machine died' }],
+  ] as const)
+    it(`gives no patch if a run of the proof ${what}`, async () => {
+      const twist: World['twist'] = (record, has) =>
+        record.scenario === 'fencing-race' && has(remedy) ? changed && { ...record, ...changed } : record;
+      const { verdict, instructions } = await tuned({ twist });
+      expect([verdict, instructions]).to.deep.equal(['unknown', null]);
+    });
+});
