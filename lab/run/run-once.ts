@@ -10,7 +10,7 @@ import { identityOf, labDirectory, lockLab, markDirty } from './cluster/lab-fold
 import { pristineLab } from './cluster/life-cycle.ts';
 import { hasLiveSettings } from './cluster/live-settings.ts';
 import type { LabSpec } from './cluster/spec.ts';
-import { inspectHealthy, readHealthyInspection } from './inspection/inspect-lab.ts';
+import { inspectWithFiles, readHealthyInspection } from './inspection/inspect-lab.ts';
 import { startJournal } from './observe/journal.ts';
 import { openSession, type ClientPrograms } from './observe/session.ts';
 import { emptyRecord, recordOfFacts, type RunMaterial } from './record/build-record.ts';
@@ -92,7 +92,7 @@ export async function runOnce(spec: LabSpec, whole: Scenario, options: RunOption
   const isChanged = !isTrial && hasLiveSettings(spec);
   const healthy = isChanged
     ? await progress.step('inspect the changed cluster', () =>
-        inspectHealthy(inspectedClusterOf(spec, lab), signal),
+        inspectWithFiles(inspectedClusterOf(spec, lab), signal),
       )
     : readHealthyInspection(labFolder);
 

@@ -45,6 +45,12 @@ export async function saveHealthyInspection(
   cluster: InspectedCluster,
   signal: AbortSignal,
 ): Promise<void> {
+  const healthy = await inspectWithFiles(cluster, signal);
+  await hostWork(replaceFile(join(directory, healthyFile), `${JSON.stringify(healthy)}\n`, { flush: false }));
+}
+
+/** Inspects a healthy lab, and also reads the files and logs of its servers. */
+export async function inspectWithFiles(cluster: InspectedCluster, signal: AbortSignal): Promise<HealthyInspection> {
   const healthy = await inspectHealthy(cluster, signal);
   await readLogsOfServers(cluster.lab, healthy.logs, { signal });
   await Promise.all(
@@ -56,7 +62,7 @@ export async function saveHealthyInspection(
       answers.edit = [];
     }),
   );
-  await hostWork(replaceFile(join(directory, healthyFile), `${JSON.stringify(healthy)}\n`, { flush: false }));
+  return healthy;
 }
 
 /** Adds to `logs` what the applications on the servers have logged since they were last read. */
