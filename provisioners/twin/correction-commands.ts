@@ -1,6 +1,7 @@
 // The commands that correct the packaged bugs on a user's servers. Each does no harm on a system without its bug,
 // or if it is repeated.
 import type { BugName } from '../../lab/own-cluster/packaged-bugs.ts';
+import { messageWritesEdit } from '../parts/heartbeat/heartbeat-steps.ts';
 import { nfsResourceScript } from '../parts/nfs/nfs-server.ts';
 import { fencePeerEdit } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockEdit } from '../parts/pacemaker/portblock-agent.ts';
@@ -56,6 +57,8 @@ export const correctionCommands: Record<BugName, { command: () => string; note?:
         `  printf '[Service]\\nRemainAfterExit=yes\\n' >${heartbeatDropIns}/lab.conf`,
         '  systemctl daemon-reload',
         'fi',
+        messageWritesEdit,
       ].join('\n'),
+    note: "The last line makes heartbeat's scripts send each message in one write; a garbled one can keep the service from starting.",
   },
 };

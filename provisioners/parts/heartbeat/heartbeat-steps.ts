@@ -47,6 +47,9 @@ export function authKeysStep(servers: readonly string[], secrets: Secrets): Plan
   return file(servers, '/etc/ha.d/authkeys', `auth 1\n1 sha1 ${secret}\n`, { mode: 0o600, secret: true });
 }
 
+const shellFunctions = '/etc/ha.d/shellfuncs';
+export const messageWritesEdit = `sed -i 's/^\\t(echo ">>>"; cat -; echo "<<<").*$/\\tmessage=$(cat); printf ">>>\\\\n%s\\\\n<<<\\\\n" "$message" >>"$HA_FIFO"/' ${shellFunctions}`;
+
 /**
  * Patches heartbeat's scripts to send each message in one write. The packaged scripts write to the FIFO in
  * three pieces, so messages can interleave or be read as empty
@@ -54,13 +57,12 @@ export function authKeysStep(servers: readonly string[], secrets: Secrets): Plan
  * the first server to acquire its resources is sent only once. If it is garbled, the service never starts.
  */
 export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
-  const file = '/etc/ha.d/shellfuncs';
   return run(
     servers,
     'Let heartbeat’s scripts send each message in one write',
     [
-      `sed -i 's/^\\t(echo ">>>"; cat -; echo "<<<").*$/\\tmessage=$(cat); printf ">>>\\\\n%s\\\\n<<<\\\\n" "$message" >>"$HA_FIFO"/' ${file}`,
-      `grep -q 'message=$(cat); printf' ${file}`,
+      messageWritesEdit,
+      `grep -q 'message=$(cat); printf' ${shellFunctions}`,
     ],
     {
       why: 'The packaged scripts write a message in pieces, which heartbeat may read as "Message with zero fields". With auto_failback off, the first server then never starts the service.',
@@ -77,7 +79,7 @@ export function startClusterSteps(servers: readonly string[]): PlanStep[] {
   return [patchMessageWritesStep(servers), keepRestartedHeartbeatStep(servers), startHeartbeatStep(servers)];
 }
 
-export function keepRestartedHeartbeatStep(servers: readonly string[]): PlanStep {
+function keepRestartedHeartbeatStep(servers: readonly string[]): PlanStep {
   return file(
     servers,
     '/etc/systemd/system/heartbeat.service.d/lab.conf',

@@ -10,7 +10,6 @@ import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import {
   authKeysStep,
-  keepRestartedHeartbeatStep,
   startClusterSteps,
   startHeartbeatStep,
 } from '../../parts/heartbeat/heartbeat-steps.ts';
@@ -54,16 +53,8 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
     }),
     ...fencingSteps(layout, settings),
     ...scriptSteps(layout, settings),
-    ...startSteps(nodes, settings),
+    ...(correctsAgents(settings, packagedBugs.heartbeatUnit) ? startClusterSteps(nodes) : [startHeartbeatStep(nodes)]),
   ];
-}
-
-function startSteps(nodes: readonly string[], settings: Settings): PlanStep[] {
-  if (correctsAgents(settings)) return startClusterSteps(nodes);
-  const ofUnit = correctsAgents(settings, packagedBugs.heartbeatUnit)
-    ? [keepRestartedHeartbeatStep(nodes)]
-    : [];
-  return [...ofUnit, startHeartbeatStep(nodes)];
 }
 
 function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
