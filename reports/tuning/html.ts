@@ -78,7 +78,7 @@ function changesTable({ changes }: Tuning): Html | false {
   return (
     rows.length > 0 &&
     h`${table('Changes', ['Change', 'Gains', 'You give up'], rows, { stacked: true })}
-<p class="note">Each gain comes from one trial, in which the changes above it were made too. The proof has the figures that count.</p>`
+<p class="note">The gains come from single trials, in which the changes above were made too, and may be off by a second. The proof has the figures that count.</p>`
   );
 }
 

@@ -2,6 +2,8 @@ import { shortSeconds } from '../../lab/results/figures.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
 import { worstOutcome, type Tuning } from '../../lab/results/tuning.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
+import { counted } from '../../lab/util/text/counted.ts';
+import { asSentence } from '../../lab/util/text/sentence.ts';
 import { printable } from '../../lab/util/text/printable.ts';
 import {
   hanging,
@@ -37,7 +39,7 @@ export function renderTuning(tuning: Tuning, layout: Layout): string {
     [...head, ...sentences([...tuning.reasons, ...continues, ...provenSentences(tuning)])],
     tuning.verdict === 'unknown' ? [] : changeLines(tuning, screen),
     proofLines(tuning, screen),
-    titled('Before you apply it', items(needsOf(tuning), width), paint),
+    sentences(needsOf(tuning)),
     titled(
       'Tried, and left out',
       items(
@@ -83,9 +85,11 @@ function proofLines(tuning: Tuning, screen: Screen): string[] {
 }
 
 function needsOf({ instructions }: Tuning): string[] {
+  const { needs = [], unpatched = [] } = instructions ?? {};
+  const steps = `Before the patch, your servers need ${counted(needs.length, 'step')}, which the report lists.`;
   return [
-    ...(instructions?.needs ?? []).map(({ on, why, command }) => `On ${on}: ${why ?? command}`),
-    ...(instructions?.unpatched ?? []).map(({ change, why }) => `${change} is not in the patch: ${why}`),
+    ...(needs.length === 0 ? [] : [`${steps} The cluster may not start otherwise.`]),
+    ...unpatched.map(({ change, why }) => `Not in the patch: ${change}. ${asSentence(why)}`),
   ];
 }
 
@@ -95,11 +99,13 @@ function remainingLines({ goal, proof, offers, verdict }: Tuning, { width, paint
   const seconds = worst?.stallSeconds ?? 0;
   if (worst === undefined || verdict === 'unknown' || seconds <= (goal.maxStallSeconds ?? Infinity))
     return [];
-  const phases = worst.phases.map(({ name, seconds: took, governedBy }) =>
-    printable(
-      `  ${phaseLabel(name).padEnd(16)}${shortSeconds(took).padStart(7)}  ${governedBy ?? ''}`,
-    ).trimEnd(),
-  );
+  const phases = worst.phases
+    .filter((phase) => phase.seconds >= 0.1)
+    .map(({ name, seconds: took, governedBy }) =>
+      printable(
+        `  ${phaseLabel(name).padEnd(16)}${shortSeconds(took).padStart(7)}  ${governedBy ?? ''}`,
+      ).trimEnd(),
+    );
   const risks = offers.map(
     (offer) => `${changeText(offer)}${offer.risk === null ? '' : `. Risk: ${offer.risk}`}`,
   );

@@ -36,7 +36,7 @@ export function headlineOf({ verdict, proof, changes }: Tuning): string {
 }
 
 /** Says what the runs with the changes have shown, and which pause the cluster rides out. */
-export function provenSentences({ verdict, proof, pause, changes, path }: Tuning): string[] {
+export function provenSentences({ verdict, proof, pause, changes, path, goal }: Tuning): string[] {
   if (verdict === 'unknown') return [];
   const checks = proof.flatMap(({ after }) => after).flatMap((outcome) => outcome.checks);
   const hasPassed = (name: string): boolean => {
@@ -59,6 +59,9 @@ export function provenSentences({ verdict, proof, pause, changes, path }: Tuning
       ? [
           `The timers allow a pause of ${pause.afterSeconds} s, ${earlier}. A longer one can cause a failover.`,
         ]
+      : []),
+    ...(goal.rideOutSeconds === null
+      ? ['If a shorter pause is enough for you, name it with --ride-out.']
       : []),
   ];
 }
@@ -85,9 +88,10 @@ export function outcomeText(outcomes: readonly Outcome[]): string {
   if (outcomes.length === 0) return 'not run';
   if (outcomes.some(({ cameUp }) => !cameUp)) return 'does not start';
   const failed = failedChecks(outcomes).map(({ name }) => name);
+  const failures = failed.length === 1 ? failed.join() : counted(failed.length, 'check');
   const isWhole =
     outcomes.every(({ verdict }) => verdict === 'pass') && outcomes.some(({ isTrial }) => !isTrial);
-  const verdict = failed.length > 0 ? `fails ${failed.join(', ')}` : isWhole ? 'pass' : 'unknown';
+  const verdict = failed.length > 0 ? `fails ${failures}` : isWhole ? 'pass' : 'unknown';
   return [stallText(worstOutcome(outcomes)) ?? [], verdict].flat().join(', ');
 }
 

@@ -1,6 +1,7 @@
 import { savingsOf } from '../../advice/savings.ts';
 import { safeHeadStartSeconds } from '../../own-cluster/fence-agents.ts';
 import { newValue, type Advice } from '../../results/advice.ts';
+import { phaseLabel } from '../../results/phases.ts';
 import type { RunRecord } from '../../results/record.ts';
 import type { Goal } from '../../results/tuning.ts';
 import { quickerDrbd } from '../../software/drbd/advice.ts';
@@ -66,7 +67,11 @@ function shorterGraceFor(record: RunRecord, { rideOutSeconds }: Goal): Change | 
 
 /** Returns what would shorten the waits of these runs further, but gives something up, or cannot be proven. */
 export function offersAfter(records: readonly RunRecord[]): Advice[] {
-  const savings = records.flatMap((record) => savingsOf(record).map(({ advice }) => advice));
+  const savings = records
+    .flatMap((record) => savingsOf(record))
+    // What remains of the wait for fencing keeps the data safe.
+    .filter(({ phase }) => phase !== phaseLabel('fence'))
+    .map(({ advice }) => advice);
   const hasPacemaker = records.some(({ cluster }) => cluster.manager === 'pacemaker');
   const hasDrbd = records.some(({ events }) => events.some(({ kind }) => kind === 'replication-lost'));
   const offers = [

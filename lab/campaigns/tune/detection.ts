@@ -38,6 +38,8 @@ export function detectionFor(
   { whyKeepDetection }: Pick<Subject, 'whyKeepDetection'>,
 ): Change | undefined {
   const nowSeconds = longestPauseSeconds(cluster);
+  const fences = cluster.stack.faultTargets(cluster.edition, cluster.settings)?.fences === true;
+  const harm = fences ? 'a failover' : 'a split brain, because nothing fences';
   const changeFor = (seconds: number): Change | undefined => {
     const advice = leastThatRidesOut(cluster, seconds);
     if (advice === undefined) return undefined;
@@ -48,7 +50,7 @@ export function detectionFor(
       return { ...advice, reason, risk: 'a takeover begins later', purpose: 'pause', riskShowsIn: 'pause' };
     }
     if (to === from || whyKeepDetection !== undefined) return undefined;
-    const risk = `pauses of ${nextSeconds} to ${nowSeconds} s can now cause a failover`;
+    const risk = `pauses of ${nextSeconds} to ${nowSeconds} s can now cause ${harm}`;
     return { ...advice, ...(nextSeconds < nowSeconds && { risk }), purpose: 'stall', riskShowsIn: 'pause' };
   };
   const change = changeFor(rideOutSeconds);

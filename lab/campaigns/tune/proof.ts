@@ -3,6 +3,7 @@ import type { LabSpec } from '../../run/cluster/spec.ts';
 import type { Scenario } from '../../scenario.ts';
 import { withAssignments } from '../../stack/settings.ts';
 import type { Measured, Runs } from './runs.ts';
+import { crashMoments } from './trials.ts';
 
 export interface ProofStep {
   scenario: Scenario;
@@ -16,9 +17,6 @@ export interface ProofPlan {
 
 /** The runs of each step of the proof, for the cluster before or after the changes. */
 export type ProofSide = Measured[][];
-
-/** Besides its full run, the crash is tried after these shares of the interval between two heartbeats. */
-const crashMoments = [0, 1 / 3, 2 / 3];
 
 /** Returns an entry for each run of a step. The trials come first, because they get a new lab ready soonest. */
 export function runsOf({ role }: ProofStep): { trialAt?: number }[] {

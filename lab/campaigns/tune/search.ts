@@ -1,18 +1,14 @@
 import type { Goal } from '../../results/tuning.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
-import type { Scenario } from '../../scenario.ts';
-import { withAssignments } from '../../stack/settings.ts';
 import { changesAfter } from './candidates.ts';
 import { detectionFor } from './detection.ts';
-import type { Measured, Runs } from './runs.ts';
-import type { Change, Subject } from './subject.ts';
+import type { Measured } from './runs.ts';
+import type { Change } from './subject.ts';
+import { gainOf, leastGainSeconds, stallOf, trial, type Candidate, type TrialContext } from './trials.ts';
 
-export interface SearchContext {
-  subject: Subject;
+export interface SearchContext extends TrialContext {
   original: LabSpec;
   goal: Goal;
-  crash: Scenario;
-  runs: Runs;
 }
 
 export interface Choice {
@@ -24,8 +20,6 @@ export interface Choice {
   dropped: { change: Change; why: string }[];
 }
 
-/** A smaller gain may be due to chance. */
-export const leastGainSeconds = 0.3;
 /** The work of a takeover varies by this much from one run to the next. */
 const jitterSeconds = 0.5;
 const noGain = 'it did not shorten the stall';
@@ -41,16 +35,15 @@ export async function search(context: SearchContext): Promise<Choice> {
   const choice: Choice = { changes: [...subject.changes], gains: new Map(), spare: [], dropped: [] };
   if (detection?.purpose === 'pause') choice.changes.push(detection);
 
-  const unchanged = trial(context, []);
   const first = await workingTrial(context, choice);
   if (first === undefined) return choice;
-  const recipes = choice.changes.filter(({ purpose }) => purpose === 'stall');
   const timers = [
     ...changesAfter(first.record, goal),
     ...(detection?.purpose === 'stall' ? [detection] : []),
   ];
-  const lastSeconds = await addTimers(context, choice, timers, stallOf(first));
-  await weighRecipes(context, choice, recipes, stallOf(await unchanged) - stallOf(first), lastSeconds);
+  const kept = await chooseTimers(context, choice, timers);
+  await weighRecipes(context, choice, kept);
+  choice.changes.push(...kept);
   return choice;
 }
 
@@ -59,55 +52,53 @@ export function drop(choice: Choice, change: Change, why: string): void {
   choice.dropped.push({ change, why });
 }
 
+const recipesIn = ({ changes }: Choice): Change[] => changes.filter(({ purpose }) => purpose === 'stall');
+
 /** Drops the recipes if the cluster does not take over with them. The proof will judge the remedies. */
 async function workingTrial(context: SearchContext, choice: Choice): Promise<Measured | undefined> {
-  const measured = await trial(context, choice.changes);
+  const measured = await trial(context, { changes: choice.changes, timers: [] });
   if (measured === undefined || stallOf(measured) < Infinity) return measured;
-  const recipes = choice.changes.filter(({ purpose }) => purpose === 'stall');
+  const recipes = recipesIn(choice);
   if (recipes.length === 0) return undefined;
-  for (const recipe of recipes) drop(choice, recipe, `its trial failed: ${problemOf(measured)}`);
+  const problem = measured.outcome.broken ?? 'the clients did not resume';
+  for (const recipe of recipes) drop(choice, recipe, `its trial failed: ${problem}`);
   return await workingTrial(context, choice);
 }
 
 /**
- * Tries the first timer, then the first two, and so on, because clients notice the service only at their next
- * retry: one change may gain nothing until another follows. Returns the stall with those that it keeps.
+ * Adds one timer after the other, until the goal is met. A timer that gains nothing is tried again with the next,
+ * because only both together may bring the service back before a retry of the clients.
  */
-async function addTimers(
+async function chooseTimers(
   context: SearchContext,
   choice: Choice,
   timers: readonly Change[],
-  firstSeconds: number,
-): Promise<number> {
-  const base = [...choice.changes];
-  const stallWith = async (some: readonly Change[]): Promise<number> =>
-    stallOf(await trial(context, base, some));
-  let kept: Change[] = [];
-  let seconds = firstSeconds;
-  let idle: Change[] = [];
+): Promise<Change[]> {
+  const kept: Change[] = [];
+  const idle: Change[] = [];
+  const withKept = (...more: Change[]): Candidate => ({
+    changes: choice.changes,
+    timers: [...kept, ...more],
+  });
   for (const [n, timer] of timers.entries()) {
-    if (meetsGoal(context, seconds)) {
+    if (meetsGoal(context, stallOf(await trial(context, withKept())))) {
       choice.spare = timers.slice(n);
       break;
     }
-    const together = await stallWith([...kept, ...idle, timer]);
-    if (!(seconds - together >= leastGainSeconds)) {
-      if (together === Infinity)
-        choice.dropped.push({ change: timer, why: 'its trial failed, or was not made' });
-      else idle.push(timer);
+    let gainSeconds = await gainOf(context, withKept(), withKept(timer));
+    if (gainSeconds === -Infinity) {
+      choice.dropped.push({ change: timer, why: 'its trial failed, or was not made' });
       continue;
     }
-    const alone = idle.length === 0 ? together : await stallWith([...kept, timer]);
-    const needsIdle = alone - together >= leastGainSeconds;
-    const next = needsIdle ? together : alone;
-    kept = [...kept, ...(needsIdle ? idle : []), timer];
-    if (needsIdle) idle = [];
-    choice.gains.set(timer, seconds - next);
-    seconds = next;
+    if (gainSeconds < leastGainSeconds && idle.length > 0) {
+      gainSeconds = await gainOf(context, withKept(), withKept(...idle, timer));
+      if (gainSeconds >= leastGainSeconds) kept.push(...idle.splice(0));
+    }
+    (gainSeconds < leastGainSeconds ? idle : kept).push(timer);
+    if (gainSeconds >= leastGainSeconds) noteGain(choice, timer, gainSeconds);
   }
-  choice.changes.push(...kept);
   choice.dropped.push(...idle.map((change) => ({ change, why: noGain })));
-  return seconds;
+  return kept;
 }
 
 /**
@@ -117,51 +108,28 @@ async function addTimers(
 async function weighRecipes(
   context: SearchContext,
   choice: Choice,
-  recipes: readonly Change[],
-  firstGainSeconds: number,
-  lastSeconds: number,
+  timers: readonly Change[],
 ): Promise<void> {
+  const { changes } = choice;
+  const recipes = recipesIn(choice);
   const [recipe] = recipes;
   if (recipe === undefined) return;
-  const remedies = choice.changes.filter(({ purpose }) => purpose !== 'stall');
-  const timers = choice.changes.filter((each) => each.purpose === 'stall' && !recipes.includes(each));
-  if (firstGainSeconds >= leastGainSeconds) {
-    if (Number.isFinite(firstGainSeconds) && recipes.length === 1) choice.gains.set(recipe, firstGainSeconds);
+  const overOriginal = await gainOf(context, { changes: [], timers: [] }, { changes, timers: [] });
+  if (overOriginal >= leastGainSeconds) {
+    if (recipes.length === 1) noteGain(choice, recipe, overOriginal);
     return;
   }
-  const gainSeconds = stallOf(await trial(context, remedies, timers)) - lastSeconds;
+  const remedies = changes.filter((change) => !recipes.includes(change));
+  const gainSeconds = await gainOf(context, { changes: remedies, timers }, { changes, timers });
   if (gainSeconds < leastGainSeconds) for (const each of recipes) drop(choice, each, noGain);
+}
+
+function noteGain({ gains }: Choice, change: Change, seconds: number): void {
+  if (Number.isFinite(seconds)) gains.set(change, seconds);
 }
 
 /** Leaves room for a crash at a worse moment than that of the trial. */
 function meetsGoal({ goal, original: { stack, settings } }: SearchContext, stallSeconds: number): boolean {
   const roomSeconds = stack.manager(settings).heartbeatIntervalMs / 1000 + jitterSeconds;
   return goal.maxStallSeconds !== null && stallSeconds + roomSeconds <= goal.maxStallSeconds;
-}
-
-/** Measures a takeover. The cluster is built with `changes`, and gets `timers` as settings. */
-async function trial(
-  { subject, crash, runs }: SearchContext,
-  changes: readonly Change[],
-  timers: readonly Change[] = [],
-): Promise<Measured | undefined> {
-  const { spec } = await subject.variant(changes);
-  const assignments = timers.flatMap(({ set = [] }) => set);
-  const what = timers.at(-1)?.change ?? (changes.length === 0 ? 'no change' : 'the remedies and recipes');
-  return await runs.measure({
-    title: `try ${what}`,
-    spec: { ...spec, settings: withAssignments(spec, assignments) },
-    scenario: crash,
-    trialAt: 0,
-  });
-}
-
-/** Returns Infinity for a trial that was not made, or whose clients did not resume. */
-function stallOf(measured: Measured | undefined): number {
-  const { broken, isOpen, stallSeconds } = measured?.outcome ?? {};
-  return broken === null && isOpen === false ? (stallSeconds ?? Infinity) : Infinity;
-}
-
-function problemOf({ outcome }: Measured): string {
-  return outcome.broken ?? 'the clients did not resume';
 }

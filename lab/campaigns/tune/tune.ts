@@ -13,9 +13,10 @@ import {
   type Regression,
 } from './proof.ts';
 import type { Runs } from './runs.ts';
-import { drop, leastGainSeconds, search, type Choice } from './search.ts';
+import { drop, search, type Choice } from './search.ts';
 import { described, type Subject, type Variant } from './subject.ts';
 import type { TimeLeft } from './time-left.ts';
+import { leastGainSeconds } from './trials.ts';
 import { verdictOf } from './verdict.ts';
 
 export interface TuningRequest {

@@ -1,3 +1,4 @@
+import { noAcknowledgedWriteLost } from '../../checks/no-acknowledged-write-lost.ts';
 import { shortSeconds } from '../../results/figures.ts';
 import { failedChecks, worstOutcome, type Comparison, type Tuning } from '../../results/tuning.ts';
 
@@ -40,9 +41,14 @@ function longStalls({ goal: { maxStallSeconds }, proof }: Evidence): string[] {
 function failures({ proof, acceptsSplitBrain }: Evidence): string[] {
   return proof
     .filter(({ role }) => role !== 'cut' || !acceptsSplitBrain)
-    .flatMap(({ scenario, after }) =>
-      failedChecks(after).map(({ name, message }) => `${scenario} fails ${name}: ${message}.`),
-    );
+    .flatMap(({ scenario, after }) => {
+      const failed = failedChecks(after);
+      const main = failed.find(({ name }) => name === noAcknowledgedWriteLost.name) ?? failed[0];
+      if (main === undefined) return [];
+      const others = failed.filter((check) => check !== main).map(({ name }) => name);
+      const also = others.length === 0 ? '' : ` It also fails ${others.join(', ')}.`;
+      return `${scenario} fails ${main.name}: ${main.message.replace(/; .*/s, '')}.${also}`;
+    });
 }
 
 function seriousFlaws({ flaws }: Evidence): string[] {

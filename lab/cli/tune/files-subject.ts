@@ -115,7 +115,9 @@ function assumptionsOf(
   findings: readonly AuditFinding[],
 ): string[] {
   const deviceSeconds = spec.settings['fence.actSeconds'];
-  const others = (spec.stack.twin?.(spec.settings).set ?? []).filter((each) => !each.startsWith('fence.actSeconds='));
+  const others = (spec.stack.twin?.(spec.settings).set ?? []).filter(
+    (each) => !each.startsWith('fence.actSeconds='),
+  );
   const hasDevice = cluster.configurations.some((each) => resourcesOf(each, 'fence').length > 0);
   const device = `This assumes a fence device that needs ${String(deviceSeconds)} s to cut the power.`;
   const advice =
@@ -124,7 +126,9 @@ function assumptionsOf(
       : 'Measure yours, and pass it with --set fence.actSeconds.';
   return [
     ...(hasDevice && deviceSeconds !== undefined ? [`${device} ${advice}`] : []),
-    ...(others.length === 0 ? [] : [`Both sides also ran with ${others.join(' ')}, which is not in the patch.`]),
+    ...(others.length === 0
+      ? []
+      : [`Both sides also ran with ${others.join(' ')}, which is not in the patch.`]),
     ...[cloudOf(cluster) ?? []].flat(),
     ...findings.filter(isGap).map((gap) => `The audit is incomplete at ${placeText(gap)}: ${gap.message}`),
   ];

@@ -50,7 +50,10 @@ export async function saveHealthyInspection(
 }
 
 /** Inspects a healthy lab, and also reads the files and logs of its servers. */
-export async function inspectWithFiles(cluster: InspectedCluster, signal: AbortSignal): Promise<HealthyInspection> {
+export async function inspectWithFiles(
+  cluster: InspectedCluster,
+  signal: AbortSignal,
+): Promise<HealthyInspection> {
   const healthy = await inspectHealthy(cluster, signal);
   await readLogsOfServers(cluster.lab, healthy.logs, { signal });
   await Promise.all(

@@ -60,10 +60,7 @@ export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
   return run(
     servers,
     'Let heartbeat’s scripts send each message in one write',
-    [
-      messageWritesEdit,
-      `grep -q 'message=$(cat); printf' ${shellFunctions}`,
-    ],
+    [messageWritesEdit, `grep -q 'message=$(cat); printf' ${shellFunctions}`],
     {
       why: 'The packaged scripts write a message in pieces, which heartbeat may read as "Message with zero fields". With auto_failback off, the first server then never starts the service.',
     },

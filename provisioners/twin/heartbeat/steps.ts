@@ -53,7 +53,9 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
     }),
     ...fencingSteps(layout, settings),
     ...scriptSteps(layout, settings),
-    ...(correctsAgents(settings, packagedBugs.heartbeatUnit) ? startClusterSteps(nodes) : [startHeartbeatStep(nodes)]),
+    ...(correctsAgents(settings, packagedBugs.heartbeatUnit)
+      ? startClusterSteps(nodes)
+      : [startHeartbeatStep(nodes)]),
   ];
 }
 

@@ -26,6 +26,8 @@ export interface World {
   flaws?: (changes: readonly Change[]) => Flaw[];
   /** When clients try again, unless portblock wakes them. */
   retries?: number[];
+  /** How much later the service is back if the crash does not come at the first moment. */
+  lateMomentSeconds?: number;
   /** Changes a run, or leaves it out. */
   twist?: (record: RunRecord, has: (change: Change) => boolean) => RunRecord | undefined;
 }
@@ -45,7 +47,7 @@ function recordOf({ spec, scenario, trialAt }: RunRequest, world: World): RunRec
   const has = ({ change }: Change): boolean => spec.name.includes(change);
   const detect = stack.manager(settings).detectionMs / 1000;
   const fence = Number.parseInt(String(settings[delay]));
-  const back = detect + fence + 6;
+  const back = detect + fence + 6 + (world.lateMomentSeconds ?? 0) * Math.sign(trialAt ?? 0);
   const crash = has(portblock) ? back : ((world.retries ?? [13.3, 26.7]).find((at) => at >= back) ?? back);
   const stallSeconds = scenario.name === 'power-cut' ? crash : 5;
   const example = exampleRecord();
@@ -84,7 +86,7 @@ export async function tuneModel(tools: Tools, world: World): Promise<Tuning & { 
   const trials: string[] = [];
   const runs: Runs = {
     measure: (request) => {
-      if (request.title.startsWith('try')) trials.push(request.title);
+      if (request.title.startsWith('try') && !trials.includes(request.title)) trials.push(request.title);
       const record = recordOf(request, world);
       return Promise.resolve(
         record && { record, outcome: outcomeOf(record, 'run', request.trialAt !== undefined) },

@@ -54,20 +54,19 @@ describe('a tuning', function () {
     expect(tuning.offers.map(({ setting }) => setting?.name)).to.not.include('token');
   });
 
+  it('names a split brain as the risk of a shorter detection without fencing', async () => {
+    const { changes } = await tuned({ set: { 'property.stonith-enabled': 'false' }, goal: { rideOutSeconds: 4 } });
+    expect(changes.at(-1)?.risk).to.equal('pauses of 4 to 5.6 s can now cause a split brain, because nothing fences');
+  });
+
   it('gives up no more than the goal needs', async () => {
     const tuning = await tuned({ set: quickDevice, goal: { rideOutSeconds: 4, maxStallSeconds: 17 } });
     expect(changesOf(tuning)).to.deep.equal([...usual, shorterDelay]);
   });
 
   it('adds a spare change if the proof misses the goal without it', async () => {
-    // Only the first crash with the shorter delay, which is its trial, is as quick as calculated.
-    let crashes = 0;
-    const twist: World['twist'] = (record) => {
-      if (record.settings['power-nfs1.pcmk_delay_base'] !== '3s' || ++crashes === 1) return record;
-      const windows = record.windows.map((each) => ({ ...each, stallSeconds: (each.stallSeconds ?? 0) + 2 }));
-      return { ...record, windows };
-    };
-    const tuning = await tuned({ set: quickDevice, goal: { rideOutSeconds: 4, maxStallSeconds: 17 }, twist });
+    const goal = { rideOutSeconds: 4, maxStallSeconds: 17 };
+    const tuning = await tuned({ set: quickDevice, goal, lateMomentSeconds: 2 });
     expect([tuning.verdict, changesOf(tuning)]).to.deep.equal([
       'pass',
       [...usual, shorterDelay, 'token=2150'],
@@ -89,6 +88,12 @@ describe('a tuning', function () {
       subject: { changes: [remedy] },
     };
     expect(changesOf(await tuned(world))).to.deep.equal([remedy.change, shorterDelay, 'token=2150']);
+  });
+
+  it('keeps a timer whose gain a lucky first moment hides', async () => {
+    const world = { goal: { rideOutSeconds: 4 }, retries: [17.7, 35], lateMomentSeconds: 0.5 };
+    const { changes } = await tuned({ ...world, subject: { changes: [remedy] } });
+    expect([changes[1]?.change, changes[1]?.gainSeconds]).to.deep.equal(['token=2150', 35 - 17.7]);
   });
 
   it('drops timers that the retries of the clients swallow', async () => {

@@ -1,0 +1,62 @@
+import type { Scenario } from '../../scenario.ts';
+import { withAssignments } from '../../stack/settings.ts';
+import type { Measured, Runs } from './runs.ts';
+import type { Change, Subject } from './subject.ts';
+
+/** A crash is tried after these shares of the interval between two heartbeats. */
+export const crashMoments = [0, 1 / 3, 2 / 3] as const;
+
+/** A smaller gain may be due to chance. */
+export const leastGainSeconds = 0.3;
+
+export interface TrialContext {
+  subject: Subject;
+  crash: Scenario;
+  runs: Runs;
+}
+
+/** A cluster to try. It is built with `changes`, and gets `timers` as settings, which may need no new build. */
+export interface Candidate {
+  changes: readonly Change[];
+  timers: readonly Change[];
+}
+
+/** Measures a takeover. */
+export async function trial(
+  { subject, crash, runs }: TrialContext,
+  { changes, timers }: Candidate,
+  trialAt: number = crashMoments[0],
+): Promise<Measured | undefined> {
+  const { spec } = await subject.variant(changes);
+  const settings = withAssignments(
+    spec,
+    timers.flatMap(({ set = [] }) => set),
+  );
+  const what = timers.at(-1)?.change ?? (changes.length === 0 ? 'no change' : 'the remedies and recipes');
+  const title = `try ${what}${trialAt === crashMoments[0] ? '' : ' at another moment'}`;
+  return await runs.measure({ title, spec: { ...spec, settings }, scenario: crash, trialAt });
+}
+
+/** Returns Infinity for a trial that was not made, or whose clients did not resume. */
+export function stallOf(measured: Measured | undefined): number {
+  const { broken, isOpen, stallSeconds } = measured?.outcome ?? {};
+  return broken === null && isOpen === false ? (stallSeconds ?? Infinity) : Infinity;
+}
+
+/**
+ * Returns how much shorter the stall of `next` is; -Infinity if its clients do not resume. Clients notice the
+ * service only at their next retry, so a crash at a lucky moment can hide a gain. If the first moment shows
+ * none, the worst of all moments decides.
+ */
+export async function gainOf(context: TrialContext, last: Candidate, next: Candidate): Promise<number> {
+  const gainAt = async (moments: readonly number[]): Promise<number> => {
+    const worstOf = async (candidate: Candidate): Promise<number> =>
+      Math.max(
+        ...(await Promise.all(moments.map((moment) => trial(context, candidate, moment)))).map(stallOf),
+      );
+    const [before, after] = await Promise.all([worstOf(last), worstOf(next)]);
+    return after === Infinity ? -Infinity : before - after;
+  };
+  const first = await gainAt(crashMoments.slice(0, 1));
+  return first >= leastGainSeconds || first === -Infinity ? first : await gainAt(crashMoments);
+}
