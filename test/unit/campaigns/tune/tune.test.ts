@@ -55,8 +55,13 @@ describe('a tuning', function () {
   });
 
   it('names a split brain as the risk of a shorter detection without fencing', async () => {
-    const { changes } = await tuned({ set: { 'property.stonith-enabled': 'false' }, goal: { rideOutSeconds: 4 } });
-    expect(changes.at(-1)?.risk).to.equal('pauses of 4 to 5.6 s can now cause a split brain, because nothing fences');
+    const { changes } = await tuned({
+      set: { 'property.stonith-enabled': 'false' },
+      goal: { rideOutSeconds: 4 },
+    });
+    expect(changes.at(-1)?.risk).to.equal(
+      'pauses of 4 to 5.6 s can now cause a split brain, because nothing fences',
+    );
   });
 
   it('gives up no more than the goal needs', async () => {
