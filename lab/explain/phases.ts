@@ -1,3 +1,4 @@
+import { failedWritesIn } from './evidence/attempts.ts';
 import { highest } from '../results/figures.ts';
 import type { Phase, RunRecord, Window } from '../results/record.ts';
 import { gapsOfRun, toleratedSeconds } from '../results/clients/stalls-outside-windows.ts';
@@ -52,7 +53,9 @@ export function dividedStallOf(stall: WindowStall, record: RunRecord): DividedSt
 export function phaseNameOf({ claim, phaseClaim }: StallPart, { stall, parts }: DividedStall): string {
   if (claim !== undefined) return phaseClaim?.phase ?? 'trouble';
   const isShort = !stall.open && stall.endMs - stall.startMs <= 1000 * toleratedSeconds;
-  return parts.length === 1 && isShort ? 'write' : 'unexplained';
+  // On a real cluster, lab may see nothing of a quick failover but the operations that have failed.
+  const hasFailed = stall.measurement !== undefined && failedWritesIn(stall).length > 0;
+  return parts.length === 1 && isShort && !hasFailed ? 'write' : 'unexplained';
 }
 
 /**

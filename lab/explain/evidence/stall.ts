@@ -1,4 +1,5 @@
 import type { ServiceFacts } from '../../results/cluster/cluster-facts.ts';
+import { machineOf } from '../../results/clients/own-client.ts';
 import type { RunRecord, Samples } from '../../results/record.ts';
 import type { Period } from '../../results/events/timeline.ts';
 import { before, between, type Pattern } from './events.ts';
@@ -28,10 +29,11 @@ export const clockErrorMs = 100;
 /** A real server may have gone on serving for this long after its last answer to lab. */
 const lastAnswerMs = 2000;
 
-export function stallOf(record: RunRecord, { client, startMs, endMs, open }: ClientStall): Stall {
+export function stallOf(record: RunRecord, { client: writer, startMs, endMs, open }: ClientStall): Stall {
+  const client = machineOf(writer);
   const service = record.cluster.services.find(({ clients }) => clients.includes(client));
   const run = runOf(record, service);
-  const samples = record.clients.find(({ name }) => name === client)?.samples ?? noSamples;
+  const samples = record.clients.find(({ name }) => name === writer)?.samples ?? noSamples;
   const lastWriteMs = startMs - samples.intervalMs - clockErrorMs;
   const serving = servingAt(run, lastWriteMs);
   const [silence] = between(run, lastWriteMs - lastAnswerMs, lastWriteMs, { kind: 'contact-lost' });

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
+import { dividedStallOf, phaseNameOf } from '../../../../lab/explain/phases.ts';
 import { judgedAgain } from '../../../../lab/cli/results/records.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
@@ -75,6 +76,19 @@ describe('the report of a measurement of a real cluster', () => {
     }));
     expect(window?.phases).to.have.length(1);
     expect(JSON.stringify(explain({ ...record, windows }))).to.not.contain('did not have to move');
+  });
+
+  it('does not call a short stall a slow write if operations failed in it', () => {
+    const record = withoutServers(measured('pacemaker-halt'));
+    const [client] = record.clients;
+    if (client === undefined) throw new Error('the record has no client');
+    const nameWith = (error: string | null): string | undefined => {
+      const samples = { ...client.samples, startMs: [1000], endMs: [1100], error: [error] };
+      const stall = { client: client.name, seconds: 2, startMs: 1000, endMs: 3000, open: false };
+      const divided = dividedStallOf(stall, { ...record, clients: [{ ...client, samples }] });
+      return divided.parts.map((part) => phaseNameOf(part, divided)).join();
+    };
+    expect([nameWith(null), nameWith('ECONNREFUSED')]).to.deep.equal(['write', 'unexplained']);
   });
 
   it('does not blame the client for a wait that its timers cannot account for', () => {
