@@ -107,7 +107,7 @@ function serverCautions(server: FollowedServer, events: readonly TimelineEvent[]
       `The clock of ${name} was ${offset} this computer's. The times in this report allow for that.`,
     );
   }
-  if (facts.manager === 'other')
+  if (facts.manager === 'other' && !('drbd-reactor' in facts.versions))
     cautions.push(`lab found neither Pacemaker, heartbeat nor keepalived running on ${name}.`);
   if (!facts.isRoot)
     cautions.push(`lab was not root on ${name}, so it could not see all of its state; add --sudo.`);
