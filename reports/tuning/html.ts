@@ -30,7 +30,7 @@ pre ins,pre del{display:block;text-decoration:none}
 pre ins{background:#2da44e26}pre del{background:#cf222e26}
 main td .note,main th .note{display:block;font-weight:400}
 main tbody th{white-space:normal}
-ol li{margin-top:.6rem}`;
+main li{margin-top:.5rem}`;
 
 export function renderTuningHtml(tuning: Tuning): string {
   const { stack, verdict, reasons, instructions, took } = tuning;
