@@ -3,7 +3,7 @@ import { overlapsOf } from '../results/cluster/overlaps.ts';
 import { changedLines } from '../results/cluster/twin-facts.ts';
 import { sum } from '../results/figures.ts';
 import { phaseLabel } from '../results/phases.ts';
-import { hasLoss, type Losses, type RunRecord } from '../results/record.ts';
+import { hasLoss, type Losses, type RunRecord, type Window } from '../results/record.ts';
 import { addressLast } from '../software/pacemaker/advice.ts';
 import { groupBy } from '../util/group-by.ts';
 import { lockSavings } from './lock-savings.ts';
@@ -13,6 +13,7 @@ import { phaseSavings, phasesOf } from './stall-savings.ts';
 type AdviceInput = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 'twin' | 'measurement'> & {
   clients: (Losses & { errors: object })[];
   tenures?: RunRecord['tenures'];
+  faults?: RunRecord['faults'];
 };
 
 /** Returns what could be changed to shorten the waits of this run, most effective first. */
@@ -39,8 +40,20 @@ function stallSavings(record: AdviceInput): Saving[] {
   return record.windows.flatMap((window) =>
     phasesOf(window)
       .filter(({ name }) => !(wasUnsafe && ['detect', 'fence'].includes(name)))
+      .filter(({ name }) => !(name === 'detect' && hasPassedByItself(window, record)))
       .flatMap((phase) => phaseSavings(phase, window, record)),
   );
+}
+
+/**
+ * Returns true if a fault that left its server running, such as a pause, was over before the stall ended. The
+ * takeover was then a false alarm, and a shorter detection would cause more of those.
+ */
+function hasPassedByItself({ startMs, stalls }: Window, { faults = [] }: AdviceInput): boolean {
+  const stallEndMs = Math.max(...stalls.map(({ endMs }) => endMs));
+  return faults
+    .filter(({ effects }) => effects?.power === undefined || effects.power === 'frozen')
+    .some(({ healedMs }) => healedMs !== null && healedMs > startMs && healedMs < stallEndMs);
 }
 
 /**

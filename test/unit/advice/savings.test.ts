@@ -132,3 +132,20 @@ describe('what could be changed', () => {
     });
   });
 });
+
+describe('advice after a pause', () => {
+  const advisesDetection = (healedAfterMs: number): boolean => {
+    const record = withRetries(3.3, 6.6, 13.3);
+    const healedMs = (record.windows[0]?.startMs ?? 0) + healedAfterMs;
+    const faults = record.faults.map((fault) => ({
+      ...fault,
+      effects: { power: 'frozen' as const },
+      healedMs,
+    }));
+    return savingsOf({ ...record, faults }).some(({ advice }) => advice.setting?.name === 'deadtime');
+  };
+
+  it('is no shorter detection if the server had resumed, so that the takeover was a false alarm', () => {
+    expect([advisesDetection(11_000), advisesDetection(600_000)]).to.deep.equal([false, true]);
+  });
+});
