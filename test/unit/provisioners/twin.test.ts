@@ -97,7 +97,7 @@ describe('a twin', () => {
       .to.include('name="stonith-timeout" value="99s"')
       .and.include('name="migration-threshold" value="3"')
       .and.match(/name="stop"[^>]* timeout="77s"/)
-      .and.match(/quorum \{\s+wait_for_all: 0/)
+      .and.match(/quorum \{[^}]*wait_for_all: 0/)
       .and.match(/net \{[^}]*ko-count 3;/);
   });
 
