@@ -123,8 +123,9 @@ const linuxSuites = () => [
   hasAllSuites
     ? ['virtual time and workers', suite('virtual-time')]
     : ['a hunt', suite('virtual-time', 'a hunt finds')],
-  ['own clusters: audit and twins', suite('own-clusters')],
+  ['own clusters: audit and twins', suite('own-clusters', '(?!a tuning of)')],
   ...withAllSuites(
+    ['a tuning', suite('own-clusters', 'a tuning of')],
     ['every fault in a real cluster', suite('contract')],
     ...['pacemaker-centos7', 'pacemaker-nfs', 'heartbeat-etch-iscsi'].map(stack),
     ...(hasWindowsNode ? [windows] : []),
