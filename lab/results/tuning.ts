@@ -126,7 +126,7 @@ export const Tuning = z.strictObject({
   dropped: z.array(DescribedChange.extend({ why: z.string() })),
   /** Changes that give something up, or that a twin cannot prove. They are not in the patch. */
   offers: z.array(DescribedChange),
-  /** The serious findings and the warnings that the audit has after the changes. */
+  /** The serious findings and the warnings that the audit has after the changes, or before if these are not proven. */
   flaws: z.array(Flaw),
   proof: z.array(Comparison),
   /** What the result assumes about the user's system. */

@@ -88,7 +88,7 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
     offers: offers
       .filter(({ setting }) => subject.whyKeepDetection === undefined || setting?.name !== 'token')
       .map(described),
-    flaws,
+    flaws: judged.verdict === 'unknown' ? original.flaws : flaws,
     proof: proven.proof,
     assumptions: subject.assumptions,
     took: { searchSeconds, seconds: elapsedSeconds() },

@@ -185,7 +185,8 @@ describe('a tuning', function () {
     it(`gives no patch if a run of the proof ${what}`, async () => {
       const twist: World['twist'] = (record, has) =>
         record.scenario === 'fencing-race' && has(remedy) ? changed && { ...record, ...changed } : record;
-      const { verdict, instructions } = await tuned({ twist });
-      expect([verdict, instructions]).to.deep.equal(['unknown', null]);
+      const found = [flaw('state-stays-behind', 'warning')];
+      const tuning = await tuned({ twist, flaws: (changes) => (changes.includes(remedy) ? [] : found) });
+      expect([tuning.verdict, tuning.instructions, tuning.flaws]).to.deep.equal(['unknown', null, found]);
     });
 });
