@@ -37,6 +37,7 @@ const meanings = new Map([
   ['ENONAME', 'the name had no address'],
   ['ECERT', 'the certificate was not accepted'],
   ['ETLS', 'the TLS handshake failed'],
+  ['EPARTIAL', 'the page broke off'],
 ]);
 
 /** Counts the failed operations. The user's own client has a sentence of its own. */

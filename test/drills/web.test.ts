@@ -1,5 +1,11 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createServer } from 'node:tls';
 import { expect } from 'chai';
+import { execa } from 'execa';
 import { webNeeds } from '../needs.ts';
+import { inFolder } from '../unit/cli/run-lab.ts';
+import { pages, resultOfPage } from '../web-pages.ts';
 import { drill, expectStallAsLogged, problemsOf, refusal } from './drill.ts';
 import {
   inNetwork,
@@ -26,6 +32,21 @@ async function answeredMs({ sh }: Network, files: string): Promise<number[]> {
   const lines = await sh(`grep -h ' 200 /health' ${files}`);
   return lines.split('\n').map((line) => 1000 * Number.parseFloat(line));
 }
+
+describe('a request with HTTPS [long]', () => {
+  const certify =
+    'req -x509 -newkey ed25519 -nodes -keyout key -out ca -subj /CN=lab -addext subjectAltName=IP:127.0.0.1';
+
+  for (const [title, page] of Object.entries(pages))
+    it(`gets ${page[2]} for ${title}`, () =>
+      inFolder(async (folder) => {
+        await execa('openssl', certify.split(' '), { cwd: folder });
+        const tls = { key: readFileSync(join(folder, 'key')), cert: readFileSync(join(folder, 'ca')) };
+        const env = { CURL_CA_BUNDLE: join(folder, 'ca'), no_proxy: '*' };
+        const result = await resultOfPage(page, 'https', (serve) => createServer(tls, serve), env);
+        expect(result).to.equal(page[2]);
+      }));
+});
 
 describe('a drill of a web service [long]', () => {
   it('measures HTTPS behind a proxy, and verifies its certificate', () =>

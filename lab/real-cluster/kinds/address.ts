@@ -1,6 +1,7 @@
 import { addressRequestProgram, clientProgram, hostHeaderOf } from '../../run/writers/client-program.ts';
 import { HostError } from '../../util/errors.ts';
 import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { printable } from '../../util/text/printable.ts';
 import { preparationMs, programOn } from '../clients/client-machine.ts';
 import type { Site, Usage } from '../clients/client.ts';
@@ -12,6 +13,19 @@ const requestTimeoutMs = 2000;
 /** These answers of a web server show how it answers when healthy. A measurement begins only after them. */
 const firstAnswers = 20;
 const defaultPorts = { tcp: 0, http: 80, https: 443 };
+
+const hints = new Map([
+  [
+    'ECERT',
+    "use the name in the certificate, and let the client trust its CA: in the system's store, or with CURL_CA_BUNDLE",
+  ],
+  ['ENOPAGE', 'check the path and the name of the site; lab needs status 2xx, 3xx, 401 or 403'],
+  ['EFBIG', 'name a smaller page; lab reads all of it in each request, to see whether it breaks off'],
+  [
+    'ETIMEDOUT',
+    'the service must work before the measurement begins, and send its whole answer in that time',
+  ],
+]);
 
 /** Reads `tcp://`, `http://` and `https://`. @throws UsageError */
 export function parseAddress(protocol: Address['protocol'], parts: UrlParts): Address {
@@ -31,7 +45,9 @@ export async function prepareAddress(address: Address, site: Site, signal: Abort
   if (protocol === 'https') await programOn(site, ['curl'], 'the package curl', signal);
   const inUrl = host.includes(':') ? `[${host}]` : host;
   const authority = hostHeaderOf(inUrl, port, defaultPorts[protocol]);
-  const request = [protocol, host, port, authority, path, requestTimeoutMs];
+  const pathFile = `${site.keeper.folder}/path`;
+  await site.machine.exec(`cat >${shellQuote(pathFile)}`, { input: path, timeoutMs: preparationMs, signal });
+  const request = [protocol, host, port, authority, pathFile, requestTimeoutMs];
   const trial = `${addressRequestProgram()}\n${guestProgram(new URL('try-address.pl', import.meta.url))}`;
   const { status, stdout, stderr } = await site.machine.exec(`exec ${perlCommand(trial, ...request)}`, {
     timeoutMs: preparationMs,
@@ -39,13 +55,11 @@ export async function prepareAddress(address: Address, site: Site, signal: Abort
     allowFailure: true,
   });
   if (status !== 0) {
-    const [error, ...reason] = printable(stderr.trim()).split(' ');
+    const [error = '', ...reason] = printable(stderr.trim()).split(' ');
     const action = status === 2 ? `get ${path} from` : 'connect to';
     throw new HostError(
       `${site.where} cannot ${action} ${inUrl}:${port}: ${reason.join(' ')}`,
-      error === 'ECERT'
-        ? "use the name in the certificate, and let the client trust its CA: in the system's store, or with CURL_CA_BUNDLE"
-        : 'the service must work before the measurement begins',
+      hints.get(error) ?? 'the service must work before the measurement begins',
     );
   }
   return {

@@ -12,18 +12,19 @@ my $attempt_limit_ms = 2 * $timeout + 500;
 my (@attempts, $is_failing);
 
 # A service that took turns between 200 and 404 is broken if only 404 is left. So the best class of statuses (2 for 2xx) must keep
-# coming, though it may take ten times as many answers as it did at first.
+# coming, though it may take ten times as many answers as it did at first. The worst class has the statuses that show no service.
 my %is_healthy;
-my ($answers, $best_class, $since_best, $longest_wait) = (0, 5, 0, 0);
+my $worst_class = 5;
+my ($answers, $best_class, $since_best, $longest_wait) = (0, $worst_class, 0, 0);
 sub is_as_before {
   my ($status) = @_;
-  my $class = int $status / 100;
+  my $class = shows_service($status) ? int $status / 100 : $worst_class;
   my $is_first = $answers++ < $first_answers;
   if ($is_first) {
     print "H $status\n" unless $is_healthy{$status}++;
     ($best_class, $longest_wait) = ($class, $answers - 1) if $class < $best_class;
   }
-  return 0 unless $is_healthy{$status};
+  return 0 if !$is_healthy{$status} or !$is_first && $best_class == $worst_class;
   $since_best = $class == $best_class ? 0 : $since_best + 1;
   $longest_wait = $since_best if $is_first and $since_best > $longest_wait;
   return $since_best < 10 * ($longest_wait + 1);

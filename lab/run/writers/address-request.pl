@@ -1,13 +1,29 @@
-# ask($protocol, $host, $port, $authority, $path, $limit) resolves a host, connects to it, and for http and https requests a path.
-# $authority is the value of the header Host, and $limit a time limit in ms. It returns a hash:
+# ask($protocol, $host, $port, $authority, $path_file, $limit) resolves a host, connects to it, and for http and https requests a page.
+# $authority is the value of the header Host, and $limit a time limit in ms. The path of the page is in a file, because its query may be
+# secret, and everybody can read the arguments of a process. It returns a hash:
 #
 #     address   the address that it has reached, if any
-#     status    the HTTP status; 0 for tcp
-#     error     instead of a status: an errno name, or ENONAME, ECERT or ETLS
+#     status    the HTTP status; 0 for tcp. Below 500, the whole page has arrived.
+#     error     instead of a status: an errno name, or ENONAME, ECERT, ETLS or EPARTIAL
 #     reason    the error in words
 
-use Errno; use IO::Handle; use Socket qw(:DEFAULT :addrinfo);
+use Errno; use IO::Handle; use IPC::Open2 (); use Socket qw(:DEFAULT :addrinfo);
 use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
+
+# Returns true if a status may come from a service that works. A front end gives others, such as 404, with or without that service.
+sub shows_service { $_[0] < 400 or $_[0] == 401 or $_[0] == 403 }
+
+sub page_result {
+  my ($status, $error, $limit) = @_;
+  return (status => $status) if $error eq '' or $status >= 500;
+  my %reasons = (
+    ETIMEDOUT => 'the page does not end within ' . $limit / 1e3 . ' s',
+    EFBIG => 'the page is larger than ' . $most_page_bytes / 2**20 . ' MiB',
+    EPARTIAL => 'the page breaks off',
+    EBADMSG => 'the page is not valid HTTP',
+  );
+  return (error => $error, reason => $reasons{$error});
+}
 
 sub failure_of {
   my ($errno, $limit) = @_;
@@ -48,24 +64,47 @@ my %curl_errors = (
   (map { $_ => 'ECERT' } 51, 60, 77), (map { $_ => 'ECONNRESET' } 16, 52, 55, 56, 92),
 );
 
-# -q ignores ~/.curlrc, which could turn the check of the certificate off.
+# Returns the output of curl, which gets its URL on standard input, and its exit status. -q ignores ~/.curlrc, which could turn the check
+# of the certificate off.
+sub run_curl {
+  my ($url, $most_bytes, @options) = @_;
+  my $pid = IPC::Open2::open2(my $output, my $input, qw(curl -q --config -), @options);
+  print $input 'url = "', $url =~ s/(["\\])/\\$1/gr, qq{"\n};
+  close $input;
+  my $text = '';
+  1 while length $text <= $most_bytes and sysread $output, $text, 65536, length $text;
+  kill KILL => $pid if length $text > $most_bytes;
+  waitpid $pid, 0;
+  return ($text, $? >> 8);
+}
+
 sub ask_curl {
   my ($url, $limit) = @_;
-  my @options = (qw(-q --silent --show-error --stderr - --globoff --output /dev/null --max-filesize 65536 --user-agent lab));
-  open my $curl, '-|', 'curl', @options, '--max-time', $limit / 1e3, '--write-out', '\nlab %{http_code} %{remote_ip}\n', $url
+  my @options = (qw(--silent --show-error --stderr - --globoff --include --user-agent lab --max-time), $limit / 1e3);
+  my $most_bytes = $most_page_bytes + $most_header_bytes;
+  my ($text, $exit) = eval { run_curl($url, $most_bytes, @options, '--write-out', '\nlab %{http_code} %{size_download} %{remote_ip}\n') }
     or return (error => 'ENOEXEC', reason => "curl: $!");
-  my $text = join '', <$curl>;
-  close $curl;
-  my ($status, $address) = $text =~ /^lab (\d+) (\S*)$/m;
-  # As for http, the status counts even if the page is cut off.
-  return (address => $address, status => $status) if ($status // 0) >= 200;
+  my ($status, $size, $address) = substr($text, -1000) =~ /\nlab (\d+) (\d+) (\S*)\n\z/;
+  return page_result(200, 'EFBIG', $limit) if length $text > $most_bytes or ($size // 0) > $most_page_bytes;
+  my $error = $curl_errors{$exit} // 'EBADMSG';
+  if (($status // 0) >= 200) {
+    # curl accepts headers that break off.
+    my $is_whole = $exit == 0 && ($size > 0 || $text =~ /\n\r?\n\nlab [^\n]*\n\z/);
+    my $page_error = $is_whole ? '' : $error eq 'ETIMEDOUT' ? $error : 'EPARTIAL';
+    return (address => $address, page_result($status, $page_error, $limit));
+  }
   my ($reason) = $text =~ /^curl: (?:\(\d+\) )?(.*)/m;
-  return (error => $curl_errors{$? >> 8} // 'EBADMSG', reason => $reason // 'curl has failed');
+  return (error => $error, reason => $reason // 'curl has failed');
+}
+
+sub path_in {
+  open my $file, '<', $_[0] or die "$_[0]: $!\n";
+  return scalar readline $file;
 }
 
 sub ask {
-  my ($protocol, $host, $port, $authority, $path, $limit) = @_;
-  return ask_curl("https://$authority$path", $limit) if $protocol eq 'https';
+  my ($protocol, $host, $port, $authority, $path_file, $limit) = @_;
+  return ask_curl("https://$authority" . path_in($path_file), $limit) if $protocol eq 'https';
   my ($not_found, @addresses) = getaddrinfo($host, $port, { socktype => SOCK_STREAM });
   return (error => 'ENONAME', reason => "the name has no address ($not_found)") if $not_found;
   # IPv4 comes first, because lab can follow such an address on the servers.
@@ -74,6 +113,8 @@ sub ask {
   my $peer = getpeername $socket;
   my (undef, $address) = $peer ? getnameinfo($peer, NI_NUMERICHOST) : ();
   return (address => $address, status => 0) if $protocol eq 'tcp';
-  (my $status, $errno) = http_status($socket, $authority, $limit, $path);
-  return (address => $address, $errno ? failure_of($errno, $limit) : (status => $status));
+  my $until = clock_gettime(CLOCK_MONOTONIC) + $limit / 1e3;
+  (my $status, $errno) = http_status($socket, $authority, path_in($path_file), $until, \my $answer);
+  return (address => $address, failure_of($errno, $limit)) if $errno;
+  return (address => $address, page_result($status, read_page($socket, \$answer, $until, $status), $limit));
 }

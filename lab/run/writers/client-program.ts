@@ -1,6 +1,6 @@
 import { guestProgram } from '../../util/programs/guest-program.ts';
 
-const requestFiles = ['http-request.pl', 'address-request.pl'] as const;
+const requestFiles = ['http-request.pl', 'address-page.pl', 'address-request.pl'] as const;
 
 /** The programs that run on clients, each with the Perl files that are concatenated to build it. */
 export const clientPrograms = {

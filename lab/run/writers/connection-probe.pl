@@ -15,8 +15,11 @@ sub operate {
   setsockopt $socket, SOL_SOCKET, SO_SNDTIMEO, $limit;
   connect $socket, pack_sockaddr_in($port, inet_aton($address)) or return failure();
   return 0 if $protocol ne 'http';
-  my ($status, $errno) = http_status($socket, $host, $timeout, '/');
+  my ($status, $errno) = http_status($socket, $host, '/', (now() + $timeout) / 1e3, \my $answer);
   return $errno if $errno;
+  # A short page is read to its end, so that the server logs no broken connection. A long or slow one is cut off.
+  my $until = (now() + 20) / 1e3;
+  1 until length $answer > 65536 or receive($socket, \$answer, $until);
   return 0 if $status < 500;
   # No errno is negative, so errno_name can name a status, too.
   $name{-$status} = "HTTP$status";

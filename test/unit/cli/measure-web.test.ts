@@ -14,15 +14,16 @@ const bin = fileURLToPath(new URL('../../../bin/lab.js', import.meta.url));
 const latest = (folder: string, file: string) =>
   readFileSync(join(folder, 'lab-results', 'latest', file), 'utf8');
 
-/** Returns the status for request `n`; undefined leaves it unanswered. */
-type Answer = (n: number, request: IncomingMessage) => number | undefined;
+/** Returns the status for request `n`; undefined leaves it unanswered, and `cut` breaks off its page. */
+type Answer = (n: number, request: IncomingMessage) => number | 'cut' | undefined;
 
 async function webServer(healthy: Answer) {
   let answer = healthy;
   let requests = 0;
   const server = createServer((request, response) => {
     const status = answer(requests++, request);
-    if (status !== undefined) response.writeHead(status).end();
+    if (status === 'cut') response.writeHead(200).write('<html>', () => request.socket.destroy());
+    else if (status !== undefined) response.writeHead(status).end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
@@ -71,6 +72,30 @@ describe('lab measure on a web server', function () {
       expect(stderr).to.match(/cannot get \/ from localhost:\d+: the answer has HTTP status 502\nhint: /);
       expect([code, server.requests()]).to.deep.equal([69, 2]);
       expect(readdirSync(folder)).to.not.include('ran');
+    }));
+
+  for (const status of [400, 404, 410, 421])
+    it(`refuses one that only answers ${status}`, () =>
+      inFolder(async (folder) => {
+        const server = await webServer(() => status);
+        const env = { PATH: process.env['PATH'] };
+        const { code, stderr } = await runLab(folder, ['measure', server.url, '--', 'touch ran'], env);
+        server.close();
+        expect(stderr).to.contain(`status ${status}, which does not show that the service works`);
+        expect(code).to.equal(69);
+        expect(readdirSync(folder)).to.not.include('ran');
+      }));
+
+  it('fails if its pages begin to break off', () =>
+    inFolder(async (folder) => {
+      const { exitCode, text } = await measure(
+        folder,
+        () => 200,
+        () => 'cut',
+        5,
+      );
+      expect(exitCode, text).to.equal(1);
+      expect(text).to.contain('failed with EPARTIAL (the page broke off)');
     }));
 
   it('fails if the named site becomes 404, and names both statuses everywhere', () =>

@@ -1,5 +1,8 @@
 import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
 import { clientProgram, hostHeaderOf } from '../../../../lab/run/writers/client-program.ts';
@@ -27,10 +30,12 @@ async function resultsOf(
   const { port } = server.address() as AddressInfo;
   if (isClosed === true) await once(server.close(), 'close');
   const program = clientProgram(firstAnswers === undefined ? 'connection-probe' : 'address-probe');
+  const folder = mkdtempSync(join(tmpdir(), 'lab-probe-'));
+  writeFileSync(join(folder, 'path'), '/health?deep=1');
   const own =
     firstAnswers === undefined
       ? [protocol, '127.0.0.1', port, timeoutMs, 'www.example:8080']
-      : [firstAnswers, protocol, '127.0.0.1', port, 'www.example:8080', '/health?deep=1', timeoutMs];
+      : [firstAnswers, protocol, '127.0.0.1', port, 'www.example:8080', join(folder, 'path'), timeoutMs];
   const words = ['sv01', 'none', 1, 60, 0, ...own].map(String);
   const probe = execa('perl', ['-e', program, ...words], { timeout: 30_000 });
   const results: string[] = [];
@@ -39,6 +44,7 @@ async function resultsOf(
     if (results.length === operations) probe.stdin.end();
   }
   server.close();
+  rmSync(folder, { recursive: true });
   return results.slice(0, operations);
 }
 
@@ -114,8 +120,14 @@ describe('the client that only connects', () => {
       'HTTP404',
       '-',
     ]);
-    expect(await laterResults([404, 404, 404, 404, 200, 404])).to.deep.equal(['HTTP200', '-']);
+    expect(await laterResults([403, 403, 403, 403, 200, 403])).to.deep.equal(['HTTP200', '-']);
     expect(await laterResults([200, 302, 200, 302, 302, 200, 403])).to.deep.equal(['-', '-', 'HTTP403']);
+  });
+
+  it('accepts a status that shows no service only beside one that does', async () => {
+    expect(await laterResults([404, 404, 404, 404, 404])).to.deep.equal(['HTTP404']);
+    const results = await laterResults([404, 401, 404, 401, ...Array<number>(21).fill(404)]);
+    expect(results.slice(-3)).to.deep.equal(['-', 'HTTP404', 'HTTP404']);
   });
 
   it('notices if only the worse of two healthy statuses is left', async () => {
