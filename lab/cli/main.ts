@@ -10,6 +10,7 @@ const flushTimeoutMs = 10_000;
 /** Runs one command line and ends the process with its exit code (docs/command-line.md). */
 export async function main(argv: readonly string[]): Promise<never> {
   unsetEmptyVariables(process.env);
+  hideArguments(argv);
   const interruption = listenForInterrupts();
   ignoreBrokenPipes();
   const code = await runCommandLine(argv, {
@@ -27,6 +28,12 @@ export async function main(argv: readonly string[]): Promise<never> {
   );
   await Promise.race([Promise.all(flushed), pause(flushTimeoutMs)]);
   process.exit(interruption.signal.aborted ? exitCode.interrupted : code);
+}
+
+/** Every user of the host can see the arguments of a process, and a command or a query may be among them. */
+function hideArguments(argv: readonly string[]): void {
+  if (argv.some((each) => /^--(?:client(?:=|$)|$)|client\.(?:command|verify)=|:\/\/.*[?;&]/s.test(each)))
+    process.title = `lab ${commandNameOf(argv) ?? ''}`;
 }
 
 /** Removes empty LAB_* variables, because CI systems pass a missing secret as an empty string. */

@@ -7,7 +7,7 @@ import { unlessThrows } from '../util/errors.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Access } from './access/channel.ts';
 import { endInWords } from './command/output-cautions.ts';
-import { shownCommand } from './command/shown-command.ts';
+import { shownCommand } from '../util/text/shown-command.ts';
 
 export interface RunningFaultCommand {
   /** When it ended, on the clock of the run. */

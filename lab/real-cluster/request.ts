@@ -12,6 +12,8 @@ export interface MeasureRequest {
   access: ServerAccess;
   /** `probe.intervalMs`, and the settings of the user's own client. */
   settings: Settings;
+  /** The same, with only the harmless words of commands. */
+  shownSettings: Settings;
   /** The command that causes the fault; empty if the user does that by hand. */
   command: readonly string[];
   forMs: number | undefined;
@@ -24,9 +26,6 @@ export interface MeasureRequest {
   name: string | undefined;
   note: string | undefined;
 }
-
-/** The settings whose values are command lines. */
-export const commandSettings: readonly string[] = ['client.command', 'client.verify'];
 
 /** The folders on this computer. They depend on what is measured, because they must outlive its failure. */
 export interface LocalFolders {

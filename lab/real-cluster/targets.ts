@@ -1,10 +1,14 @@
-import { UsageError, inQuotes } from '../util/errors.ts';
+import { UsageError } from '../util/errors.ts';
+import { idOf } from '../util/files/private-commands.ts';
+import { withId } from '../util/text/hidden-id.ts';
+import { shownUrl, splitAtParameters } from '../util/text/shown-url.ts';
 import { parseAddress } from './kinds/address.ts';
 import { parseFolder, targetForms } from './kinds/folder.ts';
-import { mysqlPasswordFile, parseMysql } from './kinds/mysql.ts';
-import { parsePostgres, postgresPasswordFile } from './kinds/postgres.ts';
+import { ensureLibpqParameters, ensureNoConnectionString, ensureNoPassword } from './kinds/login-strings.ts';
+import { parseMysql } from './kinds/mysql.ts';
+import { parsePostgres } from './kinds/postgres.ts';
 import type { Place, Target } from './kinds/target.ts';
-import { badUrl, hasPassword, partsOf, type UrlParts } from './kinds/url.ts';
+import { badUrl, partsOf, quotedStart, type UrlParts } from './kinds/url.ts';
 
 const parsers = new Map<string, (parts: UrlParts) => Place>([
   ['tcp', (parts) => parseAddress('tcp', parts)],
@@ -36,6 +40,7 @@ export function parseMachines(
   here: { cwd: string; platform: NodeJS.Platform },
 ): { targets: Target[]; servers: Server[] } {
   for (const text of [...targetTexts, ...serverTexts]) ensureNoPassword(text);
+  for (const text of targetTexts) ensureNoConnectionString(text);
   for (const texts of [targetTexts, serverTexts]) ensureFewAndDistinct(texts);
   const taken = new Set<string>();
   const uniqueName = (destination: string | undefined): string => {
@@ -52,8 +57,9 @@ export function parseMachines(
     const { destination, place } = splitTarget(text, here.platform);
     const client = { client: uniqueName(destination), destination };
     if (place === '') return { ...client, kind: 'own-client', text: `your client on ${destination ?? ''}` };
-    const what = place.includes('://') ? parseUrl(place) : parseFolder(place, destination, here.cwd);
-    return { ...client, ...what, text };
+    if (!place.includes('://')) return { ...client, ...parseFolder(place, destination, here.cwd), text };
+    const url = parseUrl(place);
+    return { ...client, ...url.place, text: text.slice(0, -place.length) + url.shown };
   });
   if (targets.length === 0) {
     ensureLinux('your client', here.platform, 'web1:');
@@ -63,31 +69,22 @@ export function parseMachines(
   return { targets, servers };
 }
 
-/** The message must not repeat the target. */
-function ensureNoPassword(text: string): void {
-  if (!hasPassword(text)) return;
-  const problem = 'a URL has a password or a token, which reports and process lists would show';
-  if (/postgres(?:ql)?:\/\//i.test(text))
-    throw new UsageError(
-      problem,
-      `put it into ${postgresPasswordFile} on the client, as host:port:database:user:password, with mode 600`,
-    );
-  if (/(?:mysql|mariadb):\/\//i.test(text))
-    throw new UsageError(
-      problem,
-      `put it into ${mysqlPasswordFile} on the client, as password=... below [client], with mode 600`,
-    );
-  throw new UsageError(problem, 'name a page that needs no login, or use --client with curl and ~/.netrc');
-}
-
-function parseUrl(url: string): Place {
+/** Returns the place of a URL, and the URL as reports show it. */
+function parseUrl(url: string): { place: Place; shown: string } {
   const parts = partsOf(url);
   const parse = parsers.get(parts?.scheme ?? '');
-  if (parts !== undefined && parse !== undefined) return parse(parts);
-  throw badUrl(
-    url,
-    'write a tcp, http, https, postgres or mysql URL without spaces and #; for anything else, use --client',
-  );
+  if (parts === undefined || parse === undefined)
+    throw badUrl(
+      url,
+      'write a tcp, http, https, postgres or mysql URL without spaces and #; for anything else, use --client',
+    );
+  const place = parse(parts);
+  if (parse === parsePostgres) ensureLibpqParameters(parts);
+  const shown = shownUrl(url);
+  return {
+    place: place.kind === 'database' ? { ...place, url: shown } : place,
+    shown: shown === url ? url : withId(shown, idOf(splitAtParameters(url)[1])),
+  };
 }
 
 function ensureFewAndDistinct(texts: readonly string[]): void {
@@ -97,25 +94,25 @@ function ensureFewAndDistinct(texts: readonly string[]): void {
       `name at most ${maxMachines} targets, and as many servers`,
     );
   const twice = texts.find((text, n) => texts.indexOf(text) !== n);
-  if (twice !== undefined) throw new UsageError(`${inQuotes(twice)} is named twice`, 'name it once');
+  if (twice !== undefined) throw new UsageError(`${quotedStart(twice)} is named twice`, 'name it once');
 }
 
 function checkedDestination(text: string): string {
   if (new RegExp(`^${destinationPattern}$`).test(text)) return text;
   throw new UsageError(
-    `${inQuotes(text)} is not a host name`,
+    `${quotedStart(text)} is not a host name`,
     'write host or user@host; put ports and other options into ~/.ssh/config',
   );
 }
 
 function splitTarget(text: string, platform: NodeJS.Platform): { destination?: string; place: string } {
   if (text === '' || /\p{Cc}/u.test(text))
-    throw new UsageError(`${inQuotes(text)} is not a target`, targetForms);
+    throw new UsageError(`${quotedStart(text)} is not a target`, targetForms);
   const isDrive = platform === 'win32' && /^[a-z]:[\\/]/i.test(text);
   // As for scp, a colon before the first slash ends the name of a host.
   const [, destination, place] = isDrive ? [] : (/^([^/]*?):(?!\/\/)(.*)$/.exec(text) ?? []);
   if (destination !== undefined) return { destination: checkedDestination(destination), place: place ?? '' };
-  ensureLinux(inQuotes(text), platform, 'web1:/mnt/share or web1:tcp://192.0.2.100:443');
+  ensureLinux(quotedStart(text), platform, 'web1:/mnt/share or web1:tcp://192.0.2.100:443');
   return { place: text };
 }
 

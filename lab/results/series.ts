@@ -1,5 +1,7 @@
 import { posix } from 'node:path';
 import { shortHash } from '../util/ids/short-hash.ts';
+import { withoutIds } from '../util/text/hidden-id.ts';
+import { hidden } from '../util/text/shown-command.ts';
 import type { Measurement } from './measurement.ts';
 import type { RunRecord } from './record.ts';
 
@@ -17,7 +19,7 @@ const defaultPorts = new Map([
 /** Returns the id that all measurements of the same targets share, in whatever order and spelling. */
 export function seriesOf({ measurement, settings }: Pick<RunRecord, 'measurement' | 'settings'>): string {
   const targets = (measurement?.targets ?? []).map((each) =>
-    // Only the part of the command that reports show is known.
+    // The id in a command stands for its hidden words.
     each.target.startsWith('your client')
       ? `${each.target.replace(/\S*@/, '')}: ${String(settings['client.command'])}`
       : plainTarget(each),
@@ -40,9 +42,10 @@ function plainUrl(url: string): string | undefined {
   const defaultPort = new RegExp(`:${defaultPorts.get(scheme) ?? 'none'}$`);
   const servers = hosts.split(',').map((host) => host.toLowerCase().replace(defaultPort, ''));
   // The parameters of a database only matter if they say where it is.
-  const places = query.match(
+  const places = withoutIds(query).match(
     /(?<=[?&])(?:host(?:addr)?|port|dbname|service|socket|login-path|defaults-[a-z-]+)=[^&]*/g,
   );
-  const rest = scheme.startsWith('http') ? query : (places ?? []).sort().join('&');
+  const needsAll = scheme.startsWith('http') || places?.some((each) => each.includes(hidden)) === true;
+  const rest = needsAll ? query : (places ?? []).sort().join('&');
   return `${scheme}://${servers.sort().join()}${path || '/'} ${rest}`;
 }

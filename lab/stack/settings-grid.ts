@@ -1,7 +1,7 @@
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { SettingValue, Edition } from './plans/plan.ts';
 import { allSettingsOf } from './application-settings.ts';
-import { resolveSettings, settingsHint } from './settings.ts';
+import { concealedAssignment, resolveSettings, settingsHint } from './settings.ts';
 import type { Settings, Stack } from '../stack.ts';
 import { namedValues } from '../util/text/counted.ts';
 
@@ -27,7 +27,7 @@ const maxCells = 200;
  */
 export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[]): Axis[] {
   const axes = new Map<string, string[]>();
-  for (const text of texts) {
+  for (const text of texts.map(concealedAssignment)) {
     const at = text.indexOf('=');
     const value = text.slice(at + 1);
     if (at < 1 || value === '')

@@ -1,17 +1,22 @@
 import { z } from 'zod';
 import type { Edition } from './plans/plan.ts';
+import { commandSettings, withCommands } from '../results/command-settings.ts';
 import { differsBetweenFiles, withoutImplied } from '../results/implied-settings.ts';
 import type { Setting, Settings, Stack } from '../stack.ts';
 import { didYouMean } from '../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { LineOf, YamlPath } from '../util/input/yaml.ts';
 import { allSettingsOf, unusedSettingMessages } from './application-settings.ts';
+import { concealedCommand } from '../util/files/private-commands.ts';
 import { shellQuote } from '../util/programs/shell-quote.ts';
+import { shownCommand } from '../util/text/shown-command.ts';
 
 /**
  * Returns the edition's default settings, overridden by `--set name=value` arguments or by YAML values, where
- * `nfs: {version: 4.1}` means the same as `nfs.version: 4.1`.
- * @throws UsageError for an unknown setting, an invalid value, or values that contradict each other
+ * `nfs: {version: 4.1}` means the same as `nfs.version: 4.1`. The user's commands are concealed here, so that nothing that
+ * stores, shows or hashes settings gets their secrets.
+ * @throws UsageError for an unknown setting, an invalid value, or values that contradict each other;
+ *   HostError like `concealedCommand`
  */
 export function resolveSettings(
   stack: Pick<Stack, 'name' | 'settings' | 'recommended' | 'validate'>,
@@ -47,7 +52,13 @@ export function resolveSettings(
   const settings = withoutImplied(all, usesRecommended ? stack.recommended : undefined);
   const violations = [...stack.validate(settings), ...unusedSettingMessages(settings)];
   if (violations.length > 0) throw new UsageError(violations.join('\n'), settingsHint(stack));
-  return settings;
+  return withCommands(settings, concealedCommand);
+}
+
+/** Conceals the command in an argument of `--set`, if it has one. @throws HostError like `concealedCommand` */
+export function concealedAssignment(assignment: string): string {
+  const [name = '', value = ''] = assignment.split(/=(.*)/s, 2);
+  return commandSettings.includes(name) ? `${name}=${concealedCommand(value.trim())}` : assignment;
 }
 
 /**
@@ -134,7 +145,10 @@ function parse(stack: Pick<Stack, 'name'>, setting: Setting, value: unknown, lin
   const parsed = setting.schema.safeParse(value);
   if (parsed.success) return parsed.data;
   const rule = parsed.error.issues.map((issue) => issue.message).join('; ');
-  const given = inQuotes(`${setting.name}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
+  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  const given = inQuotes(
+    `${setting.name}=${commandSettings.includes(setting.name) ? shownCommand([text]) : text}`,
+  );
   throw new UsageError(`${line}${given} is not valid: ${rule}`, settingsHint(stack));
 }
 

@@ -2,10 +2,13 @@ import type { Hunt } from '../../results/hunts/hunt.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { UsageError } from '../../util/errors.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
+import { idsIn, mayBeSame, withId, withoutIds } from '../../util/text/hidden-id.ts';
 import { mergeByCause } from './findings.ts';
 
+/** The ids of commands follow the hash, because they differ between the computers that run the shards. */
 export function clusterHash({ stack, ownStack, edition, settings, maxStallSeconds }: LabSpec): string {
-  return shortHash(JSON.stringify([ownStack?.plan ?? stack.name, edition, settings, maxStallSeconds]), 12);
+  const cluster = JSON.stringify([ownStack?.plan ?? stack.name, edition, settings, maxStallSeconds]);
+  return idsIn(cluster).reduce(withId, shortHash(withoutIds(cluster), 12));
 }
 
 /**
@@ -26,7 +29,8 @@ const identifyingValues: Readonly<Record<string, (hunt: Hunt) => string | undefi
 function differenceOf(hunts: readonly Hunt[], compared = identifyingValues): string | undefined {
   return Object.entries(compared).flatMap(([what, valueOf]) => {
     const values = [...new Set(hunts.flatMap((hunt) => valueOf(hunt) ?? []))];
-    return values.length > 1 ? `${what} differs (${values.join(' and ')})` : [];
+    const differs = values.some((one) => values.some((other) => !mayBeSame(one, other)));
+    return differs ? `${what} differs (${values.join(' and ')})` : [];
   })[0];
 }
 

@@ -8,6 +8,7 @@ import { parseShard } from '../../campaigns/nightly/shard.ts';
 import { huntVerdict, type Violation, type Hunt } from '../../results/hunts/hunt.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
+import { concealedAssignment } from '../../stack/settings.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 import { HostError, UsageError, exitCode } from '../../util/errors.ts';
 import { replaceFile } from '../../util/files/files.ts';
@@ -224,7 +225,7 @@ function clusterAskedFor(
 ) {
   return {
     stack: oneStack(stackArg, options.stack) ?? stored.stack ?? context.env['LAB_STACK'],
-    set: options.set ?? stored.set ?? [],
+    set: (options.set ?? stored.set ?? []).map(concealedAssignment),
     maxStall: options.maxStall ?? stored.maxStall,
     name: options.name ?? stored.name,
   };
@@ -251,7 +252,8 @@ async function runTries(
   const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
   const remedyFor = async (harms: Violation[], runner: Runner): ReturnType<HuntContext['remedyFor']> => {
     const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
-    return set.length === 0 ? undefined : { spec: await remedySpec(set), runner, setting: set.join(' and ') };
+    const setting = set.map(concealedAssignment).join(' and ');
+    return set.length === 0 ? undefined : { spec: await remedySpec(set), runner, setting };
   };
   const place = { home: spec.home, inWorkers: true };
   // Keep the snapshot of the cluster for later commands, but not the snapshots that are made to test

@@ -11,7 +11,7 @@ import {
 } from '../../run/cluster/lab-folder.ts';
 import type { ProviderName } from '../../provider.ts';
 import { runsOnQemu } from '../../providers/qemu/process.ts';
-import { stateFolder } from '../../machines/host/folders.ts';
+import { stateFolder } from '../../util/files/state-folder.ts';
 import { replaceFile } from '../../util/files/files.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
 import type { CliContext } from '../program.ts';

@@ -1,7 +1,7 @@
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { stateFolder } from '../../machines/host/folders.ts';
+import { stateFolder } from '../../util/files/state-folder.ts';
 import { isWithin, storageOf } from '../../real-cluster/local-storage.ts';
 import { measuredWith, type Measured } from '../../real-cluster/measured-storage.ts';
 import { HostError, UsageError, inQuotes } from '../../util/errors.ts';

@@ -2,14 +2,17 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { writeIntervalSetting } from '../../../provisioners/parts/cluster/cluster-settings.ts';
 import { findProgram } from '../../machines/host/programs.ts';
-import { shownCommand } from '../../real-cluster/command/shown-command.ts';
 import { isDataTarget, type Target } from '../../real-cluster/kinds/target.ts';
-import { commandSettings, type MeasureRequest } from '../../real-cluster/request.ts';
+import type { MeasureRequest } from '../../real-cluster/request.ts';
 import { parseMachines } from '../../real-cluster/targets.ts';
 import { longestMeasurementMs } from '../../real-cluster/when-to-end.ts';
+import { commandSettings, withCommands } from '../../results/command-settings.ts';
 import type { Settings } from '../../stack.ts';
 import { applicationSettings, unusedSettingMessages } from '../../stack/application-settings.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
+import { idOf } from '../../util/files/private-commands.ts';
+import { withId } from '../../util/text/hidden-id.ts';
+import { hidden, shownCommand } from '../../util/text/shown-command.ts';
 import { durationMs, durationSeconds, formatDuration } from '../../util/time/duration.ts';
 import { assignments, choiceOf, clientAndLoadSettings, parseSecondsToMs } from '../options.ts';
 import type { CliContext } from '../program.ts';
@@ -53,6 +56,7 @@ export function measureRequest(
       'clients are measured as the user who logs in',
     );
   ensureRunnable(command, cwd, env);
+  const settings = settingsOf({ ...defaultsFor(machines.targets), ...givenSettings(options) });
   return {
     ...machines,
     access: {
@@ -62,7 +66,8 @@ export function measureRequest(
       sshConfig: sshConfigOf(options.sshConfig, cwd),
       logFiles: logFilesOf(options),
     },
-    settings: settingsOf({ ...defaultsFor(machines.targets), ...givenSettings(options) }),
+    settings,
+    shownSettings: withCommands(settings, shownWithId),
     command,
     forMs: options.for === undefined ? undefined : 1000 * secondsOf('--for', options.for, 1),
     maxStallSeconds: rtoOf(options),
@@ -71,6 +76,12 @@ export function measureRequest(
     name: limitedText('--name', options.name, 100),
     note: limitedText('--note', options.note, 2000),
   };
+}
+
+/** A drill is never replayed, so the whole command is not kept. */
+function shownWithId(command: string): string {
+  const shown = shownCommand([command]);
+  return shown.includes(hidden) ? withId(shown, idOf(command)) : shown;
 }
 
 function rtoOf({ rto, maxStall }: MeasureOptions): number | undefined {

@@ -1,4 +1,4 @@
-import { shownCommand } from '../../real-cluster/command/shown-command.ts';
+import { shownCommand } from '../../util/text/shown-command.ts';
 import type { ClientStatus, MeasureRequest, Operator } from '../../real-cluster/request.ts';
 import { inSeconds } from '../../results/figures.ts';
 import { InterruptedError } from '../../util/errors.ts';

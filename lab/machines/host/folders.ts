@@ -1,20 +1,7 @@
 import { homedir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
+import { join } from 'node:path';
 
 /** Where images, durations and logs are kept between labs: `$XDG_CACHE_HOME/lab`, else `~/.cache/lab`. */
 export function cacheFolder(env: NodeJS.ProcessEnv): string {
   return join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'lab');
-}
-
-/**
- * Returns the folder for per-user state, e.g. the list of all labs: `$XDG_STATE_HOME/lab`, else
- * `~/.local/state/lab`.
- */
-export function stateFolder(env: NodeJS.ProcessEnv): string {
-  const configured = env['XDG_STATE_HOME'];
-  // Ignore HOME on Windows: only some shells set it, and all shells must use the same folder.
-  const home = (process.platform === 'win32' ? undefined : env['HOME']) ?? homedir();
-  const base =
-    configured !== undefined && isAbsolute(configured) ? configured : join(home, '.local', 'state');
-  return join(base, 'lab');
 }

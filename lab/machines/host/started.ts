@@ -3,7 +3,7 @@ import { release } from 'node:os';
 import { join } from 'node:path';
 import { readIfExists } from '../../util/files/files.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
-import { stateFolder } from './folders.ts';
+import { stateFolder } from '../../util/files/state-folder.ts';
 
 /** Records that this provider has started a machine, which proves that it works on this host. */
 export async function rememberStart(provider: string, env: NodeJS.ProcessEnv): Promise<void> {

@@ -1,7 +1,7 @@
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { stateFolder } from '../../machines/host/folders.ts';
+import { stateFolder } from '../../util/files/state-folder.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';

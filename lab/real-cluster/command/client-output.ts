@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unlessThrows } from '../../util/errors.ts';
-import { systemErrors } from './harmless-words.ts';
+import { systemErrors } from '../../util/text/harmless-words.ts';
 
 /** What the user's own client prints when a call fails. It may repeat a password, so it stays private. */
 export interface ClientOutput {

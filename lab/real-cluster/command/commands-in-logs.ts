@@ -1,4 +1,4 @@
-import { hidden, shownCommand } from './shown-command.ts';
+import { hidden, shownCommand } from '../../util/text/shown-command.ts';
 
 /** What may stand between two words of a command, however a log quotes them. */
 const separator = String.raw`[\s'"\\;&|()]+`;

@@ -3,6 +3,7 @@ import { HostError } from '../../util/errors.ts';
 import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { printable } from '../../util/text/printable.ts';
+import { shownUrl } from '../../util/text/shown-url.ts';
 import { preparationMs, programOn } from '../clients/client-machine.ts';
 import type { Site, Usage } from '../clients/client.ts';
 import type { Address } from './target.ts';
@@ -56,7 +57,7 @@ export async function prepareAddress(address: Address, site: Site, signal: Abort
   });
   if (status !== 0) {
     const [error = '', ...reason] = printable(stderr.trim()).split(' ');
-    const action = status === 2 ? `get ${path} from` : 'connect to';
+    const action = status === 2 ? `get ${shownUrl(path)} from` : 'connect to';
     throw new HostError(
       `${site.where} cannot ${action} ${inUrl}:${port}: ${reason.join(' ')}`,
       hints.get(error) ?? 'the service must work before the measurement begins',

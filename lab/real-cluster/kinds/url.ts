@@ -38,11 +38,17 @@ export function parametersOf(query: string): [name: string, value: string][] {
   ]);
 }
 
-/** The error for a URL that lab cannot use. What may be a mistyped password is left out. */
-export function badUrl(text: string, hint: string): UsageError {
-  const shown = text.replace(/(?<=:\/\/).*@/s, '…@').replace(/[?;#].*/s, '…');
-  return new UsageError(`${inQuotes(shown)} is not an address that lab can measure`, hint);
+/** Quotes a target that has not been understood. What may be a login or a parameter is left out. */
+export function quotedStart(text: string): string {
+  const withoutLogin = text.includes('://')
+    ? text.replace(/(?<=:\/\/).*@/s, '…@')
+    : text.replace(/:.*@/s, ':…@');
+  return inQuotes(withoutLogin.replace(/[?;#&=].*/s, '…'));
 }
+
+/** The error for a URL that lab cannot use. */
+export const badUrl = (text: string, hint: string): UsageError =>
+  new UsageError(`${quotedStart(text)} is not an address that lab can measure`, hint);
 
 const secretParameter = /[?&;][\w.-]*(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|api[_-]?key|signature)=/i;
 

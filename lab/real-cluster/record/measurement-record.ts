@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { WriterData } from '../../probe.ts';
 import type { ClusterFacts, ServiceFacts } from '../../results/cluster/cluster-facts.ts';
 import { isOwnClient, ownClientWorkload } from '../../results/clients/own-client.ts';
+import { commandSettings } from '../../results/command-settings.ts';
 import { notableLines } from '../../software/run-logs.ts';
 import type { Period, TimelineEvent } from '../../results/events/timeline.ts';
 import { measurementScenario, type Measurement, type SeenTakeover } from '../../results/measurement.ts';
@@ -12,10 +13,10 @@ import type { Settings } from '../../stack.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { idTime } from '../../util/ids/id-time.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
+import { withShownUrls } from '../../util/text/shown-url.ts';
 import { isNfs, settingsOfMount } from '../clients/mounts.ts';
 import { commandHider } from '../command/commands-in-logs.ts';
-import { shownCommand } from '../command/shown-command.ts';
-import { commandSettings, type MeasureRequest } from '../request.ts';
+import type { MeasureRequest } from '../request.ts';
 import { commonTimers, detectionMsOf } from '../servers/server-facts.ts';
 import { cautionsOf, holderCautions, notCheckedOf } from './cautions.ts';
 import type { Observations } from './observations.ts';
@@ -69,7 +70,7 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
     tenures,
     events,
     logs: logLinesOf(seen, { events, durationMs }),
-    ...(servers.healthyLogs.length > 0 && { healthyLogs: servers.healthyLogs }),
+    ...(servers.healthyLogs.length > 0 && { healthyLogs: healthyLinesOf(seen) }),
     ...(servers.inspections.outages.length > 0 && { inspections: servers.inspections }),
     clocks: clocksOf(seen),
     versions: Object.fromEntries(servers.servers.map(({ facts: { name, versions } }) => [name, versions])),
@@ -145,12 +146,9 @@ function settingsOf({ request, clients, servers }: Observations): RunRecord['set
   const common = ofMounts.filter(([name, value]) =>
     ofMounts.every(([other, its]) => other !== name || its === value),
   );
-  const own = Object.entries(request.settings).map(
-    ([name, value]) =>
-      [name, commandSettings.includes(name) ? shownCommand([String(value)]) : value] as const,
-  );
   return {
-    ...Object.fromEntries([...own, ...common]),
+    ...request.shownSettings,
+    ...Object.fromEntries(common),
     ...commonTimers(servers.servers.map(({ facts }) => facts)),
   };
 }
@@ -236,7 +234,12 @@ function measurementOf(seen: Observations, takeovers: SeenTakeover[], cautions: 
 function logMaskOf({ command, settings }: MeasureRequest): (line: string) => string {
   const ofClient = commandSettings.map((name) => [String(settings[name] ?? '')]);
   const withoutCommands = commandHider([command, ...ofClient]);
-  return (line) => withoutSecrets(withoutCommands(line));
+  return (line) => withoutSecrets(withShownUrls(withoutCommands(line)));
+}
+
+function healthyLinesOf({ request, servers }: Observations): RunRecord['healthyLogs'] {
+  const masked = logMaskOf(request);
+  return servers.healthyLogs.map((line) => ({ ...line, text: masked(line.text) }));
 }
 
 function logFilesOf({ request, servers }: Observations): Map<string, string> {

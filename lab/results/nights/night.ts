@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isSameSetting } from '../command-settings.ts';
 import { BuiltInFailure } from './known-failure.ts';
 import type { RunSummary } from '../run-summary.ts';
 
@@ -124,7 +125,9 @@ export function measuredRuns(night: Night, key: string, byId: ReadonlyMap<string
 
 export function sameSettings(a: RunSummary['settings'], b: RunSummary['settings']): boolean {
   const names = Object.keys(a);
-  return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
+  return (
+    names.length === Object.keys(b).length && names.every((name) => isSameSetting(name, a[name], b[name]))
+  );
 }
 
 /**

@@ -2,10 +2,13 @@ import { clientsOf } from '../../machines/topology.ts';
 import type { RunningWriter } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';
 import { callInWords, type Application } from '../../results/clients/applications.ts';
+import { commandSettings, withCommands } from '../../results/command-settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import { applicationDefaults, writesToMount } from '../../stack/application-settings.ts';
 import { InfrastructureError, TimeoutError, ignoring } from '../../util/errors.ts';
+import { wholeCommand } from '../../util/files/private-commands.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { outputHider } from '../../util/text/command-output.ts';
 import { pause, waitFor, type PollResult } from '../../util/time/wait.ts';
 import { clientFolder, startCaller, type Caller, type RepeatedCommand } from './caller.ts';
 import { readClientFiles } from './client-files.ts';
@@ -49,7 +52,13 @@ export interface ApplicationPlace extends WriterMachines {
   prepareVerification(client: string, succeeded: string, signal: AbortSignal): Promise<string>;
 }
 
-export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, runStartMs: number): Applications {
+export function applicationsOf(
+  lab: Lab,
+  stack: Stack,
+  concealed: Settings,
+  runStartMs: number,
+): Applications {
+  const settings = withCommands(concealed, wholeCommand);
   let files: ReturnType<typeof readClientFiles> | undefined;
   const place: ApplicationPlace = {
     machine: (client) => lab.machine(client),
@@ -107,7 +116,9 @@ export function runApplications(
     start: async (signal, keepOutput) => {
       for (const job of place.jobs) {
         await place.install(job, signal);
-        running.push(await startCaller(place, { ...job, keepOutput }, runStartMs));
+        running.push(
+          await startCaller(place, { ...job, keepOutput: keepOutput ?? job.keepOutput }, runStartMs),
+        );
       }
       for (const caller of running) {
         const { writer, job, result } = caller;
@@ -160,6 +171,7 @@ export function runApplications(
 }
 
 function commandsToRun(lab: Lab, stack: Stack, settings: Settings): RepeatedCommand[] {
+  const keepOutput = outputHider(commandSettings.map((name) => String(settings[name] ?? '')));
   return clientsOf(lab.topology).flatMap(({ name: client }) => {
     const { address, workload } = serviceOfClient(stack, settings, client);
     const { tcpPort } = stack.service('current');
@@ -173,7 +185,9 @@ function commandsToRun(lab: Lab, stack: Stack, settings: Settings): RepeatedComm
     const load = writesToMount(workload) && loadOf(settings, lab);
     const intervalMs = Number(settings['client.intervalMs'] ?? applicationDefaults.intervalMs);
     return [
-      ...(command === undefined ? [] : [{ kind: 'own' as const, command: String(command), intervalMs }]),
+      ...(command === undefined
+        ? []
+        : [{ kind: 'own' as const, command: String(command), intervalMs, keepOutput }]),
       ...(load ? [load] : []),
     ].map((each) => ({ ...each, client, environment }));
   });

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { buildSettingsOf, platformOf } from '../../../lab/stack/application-settings.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
+import { concealedCommand } from '../../../lab/util/files/private-commands.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 const halt = ['scenario', 'hard-halt', '--provider', 'qemu', '--stack'];
@@ -41,7 +42,7 @@ describe("the settings of one's own client and of a load", () => {
 
   it('are axes of a sweep, and a night leaves out the stacks that can have no load', () =>
     inFolder(async (cwd) => {
-      const common = ['--provider', 'qemu', '--time', 'virtual', '--json', '--client', 'a,b'];
+      const common = ['--provider', 'qemu', '--time', 'virtual', '--json', '--client', 'echo a,b'];
       const sweep = ['sweep', 'hard-halt', 'heartbeat-sarge', '--set', 'load=files,stream', '--dry-run'];
       expect(JSON.parse((await runLab(cwd, [...sweep, ...common])).stdout)).to.have.deep.property(
         'combinations',
@@ -53,7 +54,7 @@ describe("the settings of one's own client and of a load", () => {
         cells: { key: string; settings: unknown }[];
       };
       expect(cells.map(({ key, settings }) => [key, settings])).to.deep.equal([
-        ['heartbeat-sarge/hard-halt', { 'client.command': 'a,b', load: 'files' }],
+        ['heartbeat-sarge/hard-halt', { 'client.command': concealedCommand('echo a,b'), load: 'files' }],
       ]);
     }));
 });

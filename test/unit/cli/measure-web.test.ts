@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
@@ -85,6 +86,29 @@ describe('lab measure on a web server', function () {
         expect(code).to.equal(69);
         expect(readdirSync(folder)).to.not.include('ran');
       }));
+
+  it('sends a query, but has it in no result, message or process list, and keeps its series apart', () =>
+    inFolder(async (folder) => {
+      const [secret, other] = [randomUUID(), randomUUID()];
+      const seen = new Set<string>();
+      const server = await webServer((_, { url = '' }) =>
+        seen.add(url) && url.startsWith('/helth') ? 404 : 200,
+      );
+      const listProcesses = `cat /proc/[0-9]*/cmdline >>${join(folder, 'processes')}`;
+      const drill = async (path: string) => {
+        const args = ['measure', server.url + path, '--for', '1s', '--', listProcesses];
+        return (await execa(bin, args, { cwd: folder, reject: false, all: true })).all;
+      };
+      const paths = [`/?sig=${secret}`, `/?sig=${other}`, `/?sig=${secret}`, `/helth?sig=${secret}`];
+      const printed = await Promise.all(paths.map(drill)).finally(server.close);
+      expect([...seen]).to.have.members([...new Set(paths)]);
+      expect(printed[3]).to.contain('cannot get /helth?sig=… from');
+      expect(printed.join()).to.not.contain(secret);
+      expect(readFileSync(join(folder, 'processes'), 'utf8')).to.contain('lab measure (keeper)');
+      expect((await execa('grep', ['-rl', secret, folder], { reject: false })).stdout).to.equal('');
+      const series = printed.slice(0, 3).map((text) => /series-\w+/.exec(text)?.[0]);
+      expect(series[0]).to.equal(series[2]).and.not.equal(series[1]);
+    }));
 
   it('fails if its pages begin to break off', () =>
     inFolder(async (folder) => {

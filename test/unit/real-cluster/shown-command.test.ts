@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { commandHider } from '../../../lab/real-cluster/command/commands-in-logs.ts';
-import { shownCommand } from '../../../lab/real-cluster/command/shown-command.ts';
+import { shownCommand } from '../../../lab/util/text/shown-command.ts';
+import { withShownUrls } from '../../../lab/util/text/shown-url.ts';
 
 describe('a command as a measurement shows it', () => {
   for (const line of [
@@ -68,6 +69,12 @@ describe('a command in the log of a server', () => {
     expect(hide('systemd[1]: Started /sbin/fence -x "open sesame" nfs-server.')).to.equal(
       'systemd[1]: Started /sbin/fence …',
     );
+  });
+
+  it('loses the parameters of requests', () => {
+    const logged = (query: string) =>
+      `nginx: no upstream? request: "GET /a${query} HTTP/1.1", url: "http://b/${query}"`;
+    expect(withShownUrls(logged('?sig=sesame&deep=1'))).to.equal(logged('?sig=…&deep=1'));
   });
 
   it("leaves the cluster's own messages as they are", () => {

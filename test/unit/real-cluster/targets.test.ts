@@ -37,7 +37,8 @@ describe('the targets of a measurement', () => {
     });
 
   const mistakes = {
-    '-oProxyCommand=x:/mnt': 'is not a host name',
+    '-oProxyCommand=x:/mnt': 'is neither a path nor a URL',
+    '-x:/mnt': 'is not a host name',
     'a;b:/mnt': 'is not a host name',
     'web1:mnt': 'has no absolute path',
     '/mnt/a\nb': 'is not a target',
@@ -73,6 +74,16 @@ describe('the targets of a measurement', () => {
     'https://s3cret@example.org/': 'write https://host',
     'mysql://app:123/s3cret@db/app': 'write mysql://',
     'postgres://app:123/s3cret@db/app': 'write postgres://',
+    'host=db user=app password=s3cret': 'write a URL',
+    'web1:host=/run/postgresql password=s3cret': 'write a URL',
+    'password=s3cret host=::1': 'write a URL',
+    'Server=db;Uid=app;Pwd=s3cret': 'write a URL',
+    'app:s3cret@tcp(db)/shop': 'write a URL',
+    'www.example.org/health?k=s3cret': 'write a URL',
+    'postgres://db/app host=db password=s3cret': 'without spaces',
+    'postgres://db/app?scram_client_key=s3cret': 'name=value',
+    'postgres://db/app?s3cret': 'name=value',
+    'postgres://db/app?options=s3cret%zz': 'name=value',
   };
   for (const [text, hint] of Object.entries(passwords))
     it(`refuse ${text} without repeating its password`, () => {
@@ -82,6 +93,32 @@ describe('the targets of a measurement', () => {
           (error: UsageError) => error.hint?.includes(hint) === true && !error.message.includes('s3cret'),
         );
     });
+
+  const shownForms = {
+    'web1:http://www/health?key=s3cret&deep=1': 'web1:http://www/health?key=…&deep=1 #id',
+    'https://www/?s3cret&c2VzYW1l=&sesame==&pin=1234': 'https://www/?…&…&…&pin=… #id',
+    'http://www/a;jsessionid=s3cret?b=1': 'http://www/a;jsessionid=… #id',
+    'http://www/?host=s3cret': 'http://www/?host=… #id',
+    'postgres://db/app?sslmode=require&options=-cx.y%3Ds3cret':
+      'postgres://db/app?sslmode=require&options=… #id',
+    'postgres://a,b/app?target_session_attrs=read-write':
+      'postgres://a,b/app?target_session_attrs=read-write',
+    'mysql://db/app?ssl&ssl-ca=/etc/ca.pem': 'mysql://db/app?ssl&ssl-ca=/etc/ca.pem',
+    './a=b': './a=b',
+  };
+  for (const [text, shown] of Object.entries(shownForms))
+    it(`show ${text} as ${shown}`, () => {
+      const [target] = parse([text]).targets;
+      expect(target?.text.replace(/:[\da-f]{16}$/, '')).to.equal(shown);
+      if (target?.kind === 'database') expect(target.url).to.equal(shown.replace(' #id', ''));
+    });
+
+  it('repeat no secret of a target that is named twice, or of a server', () => {
+    const url = 'http://www/?k=s3cret';
+    expect(() => parse([url, url])).to.throw("'http://www/…' is named twice");
+    expect(() => parse([url], [], 'darwin')).to.throw("'http://www/…' would be measured");
+    expect(() => parse(['/mnt'], ['root:s3cret@db'])).to.throw("'root:…@db' is not a host name");
+  });
 
   it('turn a mysql:// URL into options, with a login for each host', () => {
     const [target] = parse([

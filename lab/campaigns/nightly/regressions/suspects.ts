@@ -1,4 +1,5 @@
 import type { RunRecord } from '../../../results/record.ts';
+import { isSameSetting } from '../../../results/command-settings.ts';
 import { withImplied } from '../../../results/implied-settings.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { hostKey, observerKey, provisioningKey } from '../../../results/summarise.ts';
@@ -94,7 +95,7 @@ type Values = Readonly<Record<string, string | number | boolean>>;
 /** Returns each name with its values, e.g. `10 -> 30`; a missing value is `none`. */
 function changes(before: Values, now: Values): [string, string][] {
   return [...new Set([...Object.keys(before), ...Object.keys(now)])]
-    .filter((name) => before[name] !== now[name])
+    .filter((name) => !isSameSetting(name, before[name], now[name]))
     .sort()
     .map((name) => [name, `${String(before[name] ?? 'none')} -> ${String(now[name] ?? 'none')}`]);
 }

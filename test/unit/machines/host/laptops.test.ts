@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { isPath } from '../../../../lab/cli/load/own-file.ts';
-import { stateFolder } from '../../../../lab/machines/host/folders.ts';
+import { stateFolder } from '../../../../lab/util/files/state-folder.ts';
 import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { boxOfNodes } from '../../../../lab/providers/vagrant/source-box.ts';
 import { findRivals } from '../../../../lab/providers/virtualbox/rivals.ts';

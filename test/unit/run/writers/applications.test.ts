@@ -78,6 +78,12 @@ const until = (holds: () => boolean) =>
     },
   );
 
+/** Returns a command that runs these lines. Reports hide the words of a command, but not those of its files. */
+function script(name: string, lines: string): string {
+  writeFileSync(join(root, name), lines);
+  return `. ${join(root, name)}`;
+}
+
 /** Runs a client until it has ended, or begun a call after five successes, and judges it. */
 async function judged(command: string, more: Settings = {}) {
   const all = { 'client.command': `touch began-$LAB_CALL; ${command}`, 'client.intervalMs': 10, ...more };
@@ -156,7 +162,8 @@ describe('an application on the clients', function () {
     ],
   ] as const)
     it(`reports ${what}`, async () => {
-      const said = await judged(command, more);
+      const verify = 'client.verify' in more && { 'client.verify': script('v', more['client.verify']) };
+      const said = await judged(script('c', command), { ...more, ...verify });
       if (typeof told === 'string') expect(said).to.equal(told);
       else expect(said).to.match(told);
     });
@@ -166,11 +173,20 @@ describe('an application on the clients', function () {
     ['yes', 'call 0 printed more than 1 MiB, and was stopped: "y"'],
   ] as const)
     it(`ends the run before any fault if it never succeeds: ${command}`, async () => {
-      const { running } = applications({ 'client.command': command, 'client.intervalMs': 10 });
+      const { running } = applications({ 'client.command': script('c', command), 'client.intervalMs': 10 });
       expect((await failureOf(running.start(signal))).message).to.equal(
         `your client never succeeded on sv01, although nothing was broken: ${why}`,
       );
     });
+
+  it('runs whole, but is quoted without its hidden words', async () => {
+    const login = 'echo sesame >seen; [ $LAB_CALL != 3 ] || ls /sesame';
+    const said = await judged(login, { 'client.verify': 'cat /barley' });
+    expect(readFileSync(join(root, 'client', 'seen'), 'utf8')).to.equal('sesame\n');
+    expect(said)
+      .to.contain('cat: /…: No such file')
+      .and.not.match(/sesame|barley/);
+  });
 
   it('leaves no process of a call behind', async () => {
     await judged('sleep 100 & echo $! >>started');

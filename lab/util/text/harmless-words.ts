@@ -130,3 +130,28 @@ export const systemErrors: readonly string[] = [
   'Transport endpoint is not connected',
   'not found',
 ];
+
+/** The parameters of libpq 18 whose values are names, numbers or paths. */
+export const libpqParameters = [
+  'host hostaddr port dbname user passfile service application_name fallback_application_name client_encoding',
+  'connect_timeout tcp_user_timeout keepalives keepalives_idle keepalives_interval keepalives_count replication',
+  'target_session_attrs load_balance_hosts min_protocol_version max_protocol_version require_auth channel_binding',
+  'ssl requiressl sslmode sslnegotiation sslcompression sslcert sslkey sslcertmode sslrootcert sslcrl sslcrldir sslsni',
+  'sslkeylogfile ssl_min_protocol_version ssl_max_protocol_version requirepeer gssencmode krbsrvname gsslib',
+  'gssdelegation oauth_issuer oauth_client_id oauth_scope',
+].join(' ');
+
+const mysqlParameters = [
+  'defaults-file defaults-extra-file defaults-group-suffix login-path socket connect-timeout',
+  'ssl ssl-ca ssl-capath ssl-cert ssl-key ssl-mode ssl-verify-server-cert',
+].join(' ');
+
+/**
+ * Returns true for a parameter of a URL that is no secret. A web application can use any name for anything.
+ * @param value still encoded; undefined if there is none
+ */
+export function isHarmlessParameter(name: string, value: string | undefined, isOfDatabase: boolean): boolean {
+  if (isOfDatabase && isListed(name, `${libpqParameters} ${mysqlParameters}`))
+    return /^(?:[\w.,:/@~-]|%2f)*$/i.test(value ?? '');
+  return isListed(value ?? '', '0 1 true false on off yes no');
+}

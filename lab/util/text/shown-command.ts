@@ -1,5 +1,5 @@
 import { parse, type Command, type Redirection, type Statement, type SyntaxNode } from 'unbash';
-import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { shellQuote } from '../programs/shell-quote.ts';
 import { grammarOf, isListed, isName, isUsualRedirection, type Grammar } from './harmless-words.ts';
 
 /** Stands for one or more words that may be secret. */
