@@ -1,6 +1,7 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import { setTimeout as pause } from 'node:timers/promises';
-import { InterruptedError, LabError, UsageError, exitCode, messageOf } from '../util/errors.ts';
+import { InterruptedError, UsageError, exitCode, messageOf } from '../util/errors.ts';
+import { asLabError } from '../util/files/file-errors.ts';
 import { createProgram, type CliContext } from './program.ts';
 import { printNote } from './output.ts';
 import { commandNameOf, knownCommands } from './load-commands.ts';
@@ -89,12 +90,12 @@ function printError(error: unknown, context: CliContext, verbose: boolean): numb
     printNote(context, 'interrupted');
     return exitCode.interrupted;
   }
-  const known = error instanceof LabError;
-  const hint = known ? error.hint : 'this is a bug in lab; please report it with the output of --verbose';
+  const known = asLabError(error);
+  const hint = known ? known.hint : 'this is a bug in lab; please report it with the output of --verbose';
   printNote(context, `error: ${messageOf(error)}`);
   if (hint !== undefined) printNote(context, `hint: ${hint}`);
   if (verbose) printNote(context, stackTraceOf(error));
-  return known ? error.exitCode : exitCode.bug;
+  return known?.exitCode ?? exitCode.bug;
 }
 
 function usageErrorOf(error: CommanderError, command = ''): UsageError {

@@ -5,7 +5,8 @@ import { qemuProvider } from '../../providers/qemu.ts';
 import { runOnce } from '../../run/run-once.ts';
 import type { Scenario } from '../../scenario.ts';
 import type { Stack } from '../../stack.ts';
-import { InterruptedError, LabError, exitCode, messageOf } from '../../util/errors.ts';
+import { InterruptedError, exitCode, messageOf } from '../../util/errors.ts';
+import { asLabError } from '../../util/files/file-errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { copyFrozen, removeOrphans } from './copies.ts';
 import { stopLimitMs, type Job, type Report } from './job.ts';
@@ -67,7 +68,7 @@ function send(report: Report): Promise<unknown> {
 }
 
 function sendFailure(error: unknown): Promise<unknown> {
-  const labError = error instanceof LabError ? error : undefined;
+  const labError = asLabError(error);
   const isInterrupted = error instanceof Error && error.name === 'AbortError';
   return send({
     kind: 'failed',
