@@ -49,6 +49,7 @@ export { largeFrames } from './lab/faults/large-frames.ts';
 export { linkCut } from './lab/faults/link-cut.ts';
 export { memoryPressure } from './lab/faults/memory-pressure.ts';
 export { partition } from './lab/faults/partition.ts';
+export { pause } from './lab/faults/pause.ts';
 export { portCut } from './lab/faults/port-cut.ts';
 export { powerOff } from './lab/faults/power-off.ts';
 export { reboot } from './lab/faults/reboot.ts';

@@ -16,7 +16,8 @@ const listOf = (separator: RegExp, entry: z.ZodType<string, string>): z.ZodType<
     .pipe(z.array(entry).min(1))
     .transform((entries) => entries.join(','));
 
-const pauseRule = 'must be a number of seconds from 0.5 to 600';
+export const shortestPauseSeconds = 0.1;
+const pauseRule = `must be a number of seconds from ${shortestPauseSeconds} to 600`;
 
 export const applicationDefaults = { intervalMs: 500, timeoutSeconds: 120 };
 
@@ -60,8 +61,8 @@ const definitions: [name: string, description: string, schema: Setting['schema']
   ],
   [
     'pause.seconds',
-    'How long the scenario short-pause freezes the server; by default a third of the time until it is declared dead.',
-    z.coerce.number(pauseRule).min(0.5, pauseRule).max(600, pauseRule),
+    'How long the scenario short-pause stops the server; by default a third of the time until it is declared dead.',
+    z.coerce.number(pauseRule).min(shortestPauseSeconds, pauseRule).max(600, pauseRule),
   ],
 ];
 

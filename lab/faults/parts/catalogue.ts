@@ -18,6 +18,7 @@ import { largeFrames } from '../large-frames.ts';
 import { linkCut } from '../link-cut.ts';
 import { memoryPressure } from '../memory-pressure.ts';
 import { partition } from '../partition.ts';
+import { pause } from '../pause.ts';
 import { portCut } from '../port-cut.ts';
 import { powerOff } from '../power-off.ts';
 import { reboot } from '../reboot.ts';
@@ -80,6 +81,13 @@ export const namedFaults: readonly NamedFault[] = [
     'power state; no frame for 1.5 s',
     {},
     () => freeze(),
+  ),
+  faultOf(
+    'pause',
+    'stop all services and lose all frames, while the clock continues',
+    'frozen control groups',
+    {},
+    (_values, _site, limits) => pause(limits),
   ),
   faultOf(
     'link-cut',

@@ -1,4 +1,4 @@
-import { defaultTtlMs, type Fault, type FaultTimeLimits } from '../../fault.ts';
+import { defaultTtlMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { untilOutput, type OutputCheck } from './node-polling.ts';
@@ -16,6 +16,8 @@ export interface GuestFault extends Pick<Fault, 'name' | 'title' | 'effects'> {
    * it on a standby.
    */
   mustRun?: { what: string; command: string };
+  /** Returns commands that run just before `inject`, and before the time to live begins. `heal` undoes them too. */
+  prepare?: (context: FaultContext) => string;
   /** Commands for a POSIX sh, run with `set -e`. */
   inject: string;
   /** Must do no harm if nothing is broken, or if it runs twice. */
@@ -43,7 +45,20 @@ const rebooted = 'rebooted';
  * reboot cancels the timer.
  */
 export function guestFault(
-  { name, title, effects = {}, id, mustRun, inject, heal, proven, proof, healed, outlastsBoot }: GuestFault,
+  {
+    name,
+    title,
+    effects = {},
+    id,
+    mustRun,
+    prepare,
+    inject,
+    heal,
+    proven,
+    proof,
+    healed,
+    outlastsBoot,
+  }: GuestFault,
   { ttlMs = defaultTtlMs, provenWithinMs = proven.withinMs }: FaultTimeLimits = {},
 ): Fault {
   /**
@@ -68,13 +83,15 @@ export function guestFault(
     ttlMs,
     healsInside: true, // Healing runs commands on the node, so a node that is off must be booted first.
 
-    inject: async ({ lab, node, signal }) => {
+    inject: async (context) => {
+      const { lab, node, signal } = context;
       if (mustRun !== undefined) {
         const { status } = await lab.machine(node).exec(mustRun.command, { signal, allowFailure: true });
         const hint = 'lab status --health shows what runs where';
         if (status !== 0) throw new InfrastructureError(`${mustRun.what} is not running on ${node}`, hint);
       }
-      const script = `${readBootId}; echo "$boot"\n${injectScript({ id, inject, heal, ttlMs })}`;
+      const commands = injectScript({ id, prepare: prepare?.(context), inject, heal, ttlMs });
+      const script = `${readBootId}; echo "$boot"\n${commands}`;
       const { stdout } = await lab.machine(node).exec(script, { timeoutMs: 60_000, signal });
       bootIds.set(node, stdout.split('\n')[0] ?? '');
     },

@@ -11,6 +11,8 @@ export const lastingFaultFolder = '/var/lib/lab-faults';
 export interface ReversibleCommand {
   /** Used in the names of the fault's files on the node. May contain letters, digits, dots and hyphens. */
   id: string;
+  /** Runs before the timer starts, so the time that it takes does not shorten the fault. */
+  prepare?: string | undefined;
   inject: string;
   heal: string;
   ttlMs: number;
@@ -20,9 +22,12 @@ export interface ReversibleCommand {
  * Returns a script that first starts a timer to heal the fault after its time to live, and then injects the
  * fault.
  */
-export function injectScript({ id, inject, heal, ttlMs }: ReversibleCommand, folder = faultFolder): string {
+export function injectScript(
+  { id, prepare, inject, heal, ttlMs }: ReversibleCommand,
+  folder = faultFolder,
+): string {
   const file = fileOf(id, folder);
-  const seconds = Math.ceil(ttlMs / 1000);
+  const seconds = Math.ceil(ttlMs) / 1000;
   const timer = `sleep ${seconds}; sh ${file}.undo; rm -f ${file}.undo ${file}.timer`;
   return [
     // Stop any timer left by a killed run, because it would heal this fault too early.
@@ -30,6 +35,7 @@ export function injectScript({ id, inject, heal, ttlMs }: ReversibleCommand, fol
     'set -e',
     `mkdir -p ${folder}`,
     `printf %s ${shellQuote(heal)} > ${file}.undo`,
+    ...(prepare === undefined ? [] : [prepare]),
     // In a session of its own, so that it outlives the SSH connection.
     `setsid sh -c ${shellQuote(timer)} </dev/null >/dev/null 2>&1 &`,
     `echo $! > ${file}.timer`,

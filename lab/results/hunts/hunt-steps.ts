@@ -58,6 +58,7 @@ const actions: Record<string, (target: string, isSingular: boolean) => string> =
   'cpu-limit': (target) => `${target} gets too little CPU time`,
   run: (target) => `a command runs on ${target}`,
   freeze: (target) => `${target} freezes`,
+  pause: (target) => `${target} pauses`,
   reset: (target) => `${target} is reset`,
   reboot: (target) => `an operator reboots ${target}`,
   'stop-service': (target) => `the cluster manager of ${target} is stopped`,

@@ -28,6 +28,8 @@ export interface ServerState {
   started: boolean;
   /** Another server has declared it dead. */
   declaredDead: boolean;
+  /** Stays true when the server has joined again. */
+  wasDeclaredDead: boolean;
   /** It has reported the loss of its quorum, so it must not start resources. */
   lostQuorum: boolean;
   fencing: 'asked' | 'failed' | null;
@@ -72,6 +74,7 @@ export function initialState(servers: readonly string[]): ClusterState {
     joining: null,
     started: true,
     declaredDead: false,
+    wasDeclaredDead: false,
     fencing: null,
     fenceFailures: 0,
     replicas: {},

@@ -185,6 +185,7 @@ const changesToNode: Partial<Record<string, Change>> = {
 const changesToSubject: Partial<Record<string, Change>> = {
   'peer-dead': (server) => {
     server.declaredDead = true;
+    server.wasDeclaredDead = true;
   },
   'peer-active': (server, { node = '' }, { servers }) => {
     Object.assign(server, {
