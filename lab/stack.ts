@@ -11,6 +11,7 @@ import type { ClusterFacts } from './results/cluster/cluster-facts.ts';
 import type { Topology } from './machines/topology.ts';
 import type { Script, TwinFacts } from './results/cluster/twin-facts.ts';
 import type { StoredAdvice } from './results/advice.ts';
+import type { PauseLimit } from './software/pause-limit.ts';
 
 export type Settings = Readonly<Record<string, SettingValue>>;
 
@@ -130,6 +131,8 @@ export interface ManagerFacts {
   detectionMs: number;
   /** The longest time between two heartbeats: heartbeat's keepalive, or Corosync's token retransmit interval. */
   heartbeatIntervalMs: number;
+  /** The timers that limit a pause of a server (default: derived from the two times above). */
+  pauseLimits?: readonly PauseLimit[];
   /** True if the service returns to its preferred node automatically. */
   failsBack: boolean;
 }

@@ -12,6 +12,7 @@ import { phaseSavings, phasesOf } from './stall-savings.ts';
 
 type AdviceInput = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 'twin' | 'measurement'> & {
   clients: (Losses & { errors: object })[];
+  cluster?: RunRecord['cluster'];
   tenures?: RunRecord['tenures'];
   faults?: RunRecord['faults'];
 };

@@ -4,13 +4,15 @@ import { shortSeconds, sum } from '../results/figures.ts';
 import { phaseLabel } from '../results/phases.ts';
 import { type Phase, type RunRecord, type Window, maxStallIn } from '../results/record.ts';
 import { shorterTokens } from '../software/corosync/advice.ts';
+import { furtherTokenMsOf } from '../software/corosync/timers.ts';
 import { noFailback, shorterDeadtimes } from '../software/heartbeat/advice.ts';
 import { shorterTimeo, shortTimeoSeconds } from '../software/nfs/advice.ts';
+import type { ShorterDetection } from '../software/shorter-detection.ts';
 import { notableSeconds, unknownSaving, type Saving, type SavedRange } from './saving.ts';
 import { stallsWithDetection, stallsWithTimeo } from './estimated-stall.ts';
 import { timeoOf } from '../software/nfs/timers.ts';
 
-type Run = Pick<RunRecord, 'settings' | 'events'>;
+type Run = Pick<RunRecord, 'settings' | 'events' | 'measurement'> & Partial<Pick<RunRecord, 'cluster'>>;
 
 /** Returns the phases that took time; none if the service was not expected to move. */
 export function phasesOf(window: Window): Phase[] {
@@ -69,7 +71,8 @@ function bestGain(phase: Phase, window: Window, run: Run): Gain | undefined {
   return (excessSeconds > 0 ? surelySaving(excessSeconds) : undefined) ?? surelySaving(notable) ?? gains[0];
 }
 
-function allGains(phase: Phase, window: Window, { settings, events }: Run): Gain[] {
+function allGains(phase: Phase, window: Window, run: Run): Gain[] {
+  const { settings, events } = run;
   const stallSeconds = window.stallSeconds ?? 0;
   const gainOf = (advice: Advice | undefined, stalls: readonly number[]): Gain[] => {
     if (advice === undefined) return [];
@@ -78,7 +81,7 @@ function allGains(phase: Phase, window: Window, { settings, events }: Run): Gain
     return [{ advice, savesSeconds: sum(saved) / saved.length, range }];
   };
   if (phase.name === 'detect')
-    return [...shorterDeadtimes(settings), ...shorterTokens(settings)].flatMap((detection) =>
+    return [...shorterDeadtimes(settings), ...shorterTokensOf(run)].flatMap((detection) =>
       gainOf(detection.advice, stallsWithDetection(window, phase, detection, events)),
     );
   if (phase.name === 'release' && isFailback(window)) return gainOf(noFailback(settings), [0]);
@@ -87,4 +90,14 @@ function allGains(phase: Phase, window: Window, { settings, events }: Run): Gain
   if (phase.name === 'reconnect' && hasWaitedForTimeo)
     return gainOf(shorterTimeo(settings), stallsWithTimeo(window, phase, shortTimeoSeconds));
   return [];
+}
+
+/** With more than two nodes, Corosync adds to the token of corosync.conf. A real cluster reports the sum. */
+function shorterTokensOf({ settings, cluster, measurement }: Run): ShorterDetection[] {
+  const { token } = settings;
+  if (typeof token !== 'number') return [];
+  const servers = measurement?.servers ?? [...new Set(cluster?.takeovers.map(({ to }) => to))];
+  const furtherTokenMs = furtherTokenMsOf(servers.length, settings);
+  const inFileMs = measurement === undefined ? token : token - furtherTokenMs;
+  return shorterTokens({ ...settings, token: inFileMs }, { furtherTokenMs });
 }

@@ -1,5 +1,6 @@
 import type { Advice } from '../results/advice.ts';
 import type { Settings } from '../stack.ts';
+import { pauseSecondsOf } from './pause-limit.ts';
 
 /** Advice that makes the cluster declare a silent server dead sooner, and the times that follow from it. */
 export interface ShorterDetection {
@@ -23,11 +24,11 @@ export interface DetectionValues {
   adviceFor: (value: number) => Advice;
 }
 
-/** Returns the reason and the risk of declaring a server dead after this many seconds of silence. */
-export function aboutDetectionAfter(seconds: number, settings: Settings): Pick<Advice, 'reason' | 'risk'> {
+/** Returns the reason and the risk of timers that ride out no pause longer than this. */
+export function aboutDetectionFor(pauseMs: number, settings: Settings): { reason: string; risk: string } {
   return {
     reason: 'no server took over until the lost server was declared dead',
-    risk: `a server that is too busy to send a heartbeat for ${seconds} s is declared dead; ${falseAlarmOf(settings)}`,
+    risk: `a server that pauses for more than ${pauseSecondsOf(pauseMs)} s can be declared dead; ${falseAlarmOf(settings)}`,
   };
 }
 

@@ -1,108 +1,111 @@
 import type { Advice } from '../../results/advice.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { tokenValues } from '../../software/corosync/advice.ts';
-import { survivedPause } from '../../software/corosync/timers.ts';
 import { deadtimeValues } from '../../software/heartbeat/advice.ts';
 import { advertValues } from '../../software/keepalived/advice.ts';
+import { pauseBetweenHeartbeatsMs, pauseSecondsOf, type PauseLimit } from '../../software/pause-limit.ts';
 import type { DetectionValues } from '../../software/shorter-detection.ts';
-import type { Settings } from '../../stack.ts';
 import { withAssignments } from '../../stack/settings.ts';
-import type { Change, Subject } from './subject.ts';
+import type { Change, DetectionRules } from './subject.ts';
 
 type Cluster = Pick<LabSpec, 'stack' | 'edition' | 'settings'>;
 
-/** A server that wakes from a pause needs this long until its peer has heard from it. */
-const wakingSeconds = 0.2;
-/** SBD feeds the watchdog once a second (sbd(8), loop timeout). */
-const watchdogLoopSeconds = 1;
-
-/**
- * Returns the longest pause of a server that the timers ride out, whenever it begins. A slightly longer one may
- * pass by luck.
- */
-export function longestPauseSeconds({ stack, settings }: Pick<Cluster, 'stack' | 'settings'>): number {
-  const { name, detectionMs, heartbeatIntervalMs } = stack.manager(settings);
-  // The last heartbeat may be a whole interval old. keepalived waits for three intervals, and up to one more.
-  const silenceMs = name === 'keepalived' ? 2 * heartbeatIntervalMs : detectionMs - heartbeatIntervalMs;
-  const seconds =
-    name === 'pacemaker'
-      ? survivedPause(settings, detectionMs).heldMs / 1000
-      : silenceMs / 1000 - wakingSeconds;
-  return roundedDown(Math.min(seconds, watchdogPauseSeconds(settings)));
+function pauseLimitsOf({ stack, settings }: Pick<Cluster, 'stack' | 'settings'>): readonly PauseLimit[] {
+  const { pauseLimits, detectionMs, heartbeatIntervalMs } = stack.manager(settings);
+  return pauseLimits ?? [{ ms: pauseBetweenHeartbeatsMs(detectionMs, heartbeatIntervalMs) }];
 }
 
-const roundedDown = (seconds: number): number => Math.max(0, Math.floor(10 * seconds + 1e-6) / 10);
-
-/** A twin cannot try a pause in which packets get lost, after which Corosync needs longer to hear the server. */
-export function pauseAssumptions(cluster: Cluster): string[] {
-  const { name, detectionMs } = cluster.stack.manager(cluster.settings);
-  if (name !== 'pacemaker') return [];
-  const seconds = roundedDown(survivedPause(cluster.settings, detectionMs).lostMs / 1000);
-  if (seconds >= longestPauseSeconds(cluster)) return [];
-  const assumption = 'This assumes that a paused server gets its packets when it wakes.';
-  const otherwise = `If they are lost, as in a live migration, the timers allow only ${seconds} s.`;
-  return [`${assumption} ${otherwise}`];
-}
-
-/** Returns the longest pause that SBD's watchdog allows; Infinity without SBD. */
-function watchdogPauseSeconds(settings: Settings): number {
-  return Number(settings['sbd.watchdogTimeout'] ?? Infinity) - watchdogLoopSeconds - wakingSeconds;
+/** Returns the longest pause of a server that all timers ride out. */
+export function longestPauseSeconds(cluster: Pick<Cluster, 'stack' | 'settings'>): number {
+  return pauseSecondsOf(Math.min(...pauseLimitsOf(cluster).map(({ ms }) => ms)));
 }
 
 /** Says why the cluster may not survive the pause of the goal, even if one such pause did no harm. */
-export function shortOfPause(cluster: Cluster, rideOutSeconds: number | null): string | undefined {
+export function shortOfPause(
+  cluster: Cluster,
+  rideOutSeconds: number | null,
+  rules: DetectionRules = {},
+): string | undefined {
   const seconds = longestPauseSeconds(cluster);
   if (rideOutSeconds === null || seconds >= rideOutSeconds) return undefined;
+  const shortest = pauseLimitsOf(cluster)
+    .filter(({ ms }) => pauseSecondsOf(ms) < rideOutSeconds)
+    .toSorted((a, b) => a.ms - b.ms)
+    .find(({ obstacle }) => obstacle !== undefined);
+  const longer = leastThatRidesOut(cluster, rideOutSeconds);
+  const why = shortest?.obstacle ?? (longer && rules.whyNotLonger?.(withAdvice(cluster, longer)));
   const shortfall = `The timers allow a pause of only ${seconds} s, and the goal is ${rideOutSeconds} s.`;
-  return watchdogPauseSeconds(cluster.settings) < rideOutSeconds
-    ? `${shortfall} SBD's watchdog timeout is too short for that, and lab does not change the timers of SBD.`
-    : shortfall;
+  return why === undefined ? shortfall : `${shortfall} ${why}`;
 }
 
 /**
  * Returns the change that makes the cluster declare a server dead as soon as a pause of this length allows;
- * undefined if it does that already, or if no value of its timer would do.
+ * undefined if it does that already, if no value of its timer would do, or if the rules forbid the change.
  */
 export function detectionFor(
   cluster: Cluster,
   rideOutSeconds: number,
-  { whyKeepDetection }: Pick<Subject, 'whyKeepDetection'>,
+  rules: DetectionRules,
 ): Change | undefined {
-  const nowSeconds = longestPauseSeconds(cluster);
-  const fences = cluster.stack.faultTargets(cluster.edition, cluster.settings)?.fences === true;
-  const harm = fences ? 'a failover' : 'a split brain, because nothing fences';
   const changeFor = (seconds: number): Change | undefined => {
     const advice = leastThatRidesOut(cluster, seconds);
     if (advice === undefined) return undefined;
-    const nextSeconds = pauseWith(cluster, advice);
-    const { from, to } = advice.setting ?? {};
-    if (Number(to) > Number(from)) {
-      const reason = `a pause of more than ${nowSeconds} s could cause a failover`;
-      return { ...advice, reason, risk: 'a takeover begins later', purpose: 'pause', riskShowsIn: 'pause' };
-    }
-    if (to === from || whyKeepDetection !== undefined) return undefined;
-    const risk = `pauses of ${nextSeconds} to ${nowSeconds} s can now cause ${harm}`;
-    return { ...advice, ...(nextSeconds < nowSeconds && { risk }), purpose: 'stall', riskShowsIn: 'pause' };
+    const change = longestPauseSeconds(cluster) < seconds ? longer : shorter;
+    return withFurtherRisk(change(cluster, advice, rules), rules);
   };
   const change = changeFor(rideOutSeconds);
   return change && { ...change, milder: changeFor(rideOutSeconds + 1) };
 }
 
-function pauseWith(cluster: Cluster, { set = [] }: Advice): number {
-  const stack = { ...cluster.stack, validate: () => [] };
-  return longestPauseSeconds({ stack, settings: withAssignments({ ...cluster, stack }, set) });
+function longer(cluster: Cluster, advice: Advice, { whyNotLonger }: DetectionRules): Change | undefined {
+  const next = withAdvice(cluster, advice);
+  if (whyNotLonger?.(next) !== undefined) return undefined;
+  const reason = `a pause of more than ${longestPauseSeconds(cluster)} s could cause a failover`;
+  const change = { ...advice, reason, purpose: 'pause', riskShowsIn: 'pause' } as const;
+  if (detectionMsOf(next) <= detectionMsOf(cluster)) return change;
+  const risk = fences(cluster)
+    ? 'a takeover begins later, and a server that reboots quickly may be back before it is fenced'
+    : 'a takeover begins later';
+  return { ...change, risk };
 }
 
-function valuesOf(settings: Settings): DetectionValues | undefined {
-  return tokenValues(settings) ?? deadtimeValues(settings) ?? advertValues(settings);
+function shorter(cluster: Cluster, advice: Advice, { whyKeepDetection }: DetectionRules): Change | undefined {
+  const next = withAdvice(cluster, advice);
+  if (whyKeepDetection !== undefined || detectionMsOf(next) >= detectionMsOf(cluster)) return undefined;
+  const nowSeconds = longestPauseSeconds(cluster);
+  const nextSeconds = longestPauseSeconds(next);
+  const harm = fences(cluster) ? 'a failover' : 'a split brain, because nothing fences';
+  const risk = `pauses of ${nextSeconds} to ${nowSeconds} s can now cause ${harm}`;
+  return { ...advice, ...(nextSeconds < nowSeconds && { risk }), purpose: 'stall', riskShowsIn: 'pause' };
+}
+
+function withFurtherRisk(change: Change | undefined, { furtherRisk }: DetectionRules): Change | undefined {
+  if (change === undefined || furtherRisk === undefined) return change;
+  return { ...change, risk: change.risk === undefined ? furtherRisk : `${change.risk}; ${furtherRisk}` };
+}
+
+const detectionMsOf = ({ stack, settings }: Cluster): number => stack.manager(settings).detectionMs;
+
+const fences = ({ stack, edition, settings }: Cluster): boolean =>
+  stack.faultTargets(edition, settings)?.fences === true;
+
+function withAdvice(cluster: Cluster, { set = [] }: Advice): Cluster {
+  const stack = { ...cluster.stack, validate: () => [] };
+  return { ...cluster, settings: withAssignments({ ...cluster, stack }, set) };
+}
+
+function valuesOf(cluster: Cluster): DetectionValues | undefined {
+  const { settings } = cluster;
+  return tokenValues(settings, detectionMsOf(cluster)) ?? deadtimeValues(settings) ?? advertValues(settings);
 }
 
 /** Finds the value by bisection, because it is the stack that knows how the timers of its cluster add up. */
 function leastThatRidesOut(cluster: Cluster, seconds: number): Advice | undefined {
-  const values = valuesOf(cluster.settings);
+  const values = valuesOf(cluster);
   if (values === undefined) return undefined;
   const { least, most, step, adviceFor } = values;
-  const ridesOut = (steps: number): boolean => pauseWith(cluster, adviceFor(steps * step)) >= seconds;
+  const ridesOut = (steps: number): boolean =>
+    longestPauseSeconds(withAdvice(cluster, adviceFor(steps * step))) >= seconds;
   let [low, high] = [least / step, most / step];
   if (!ridesOut(high)) return undefined;
   while (low < high) {

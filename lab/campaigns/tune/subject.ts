@@ -21,14 +21,22 @@ export interface Variant {
   instructions: Instructions;
 }
 
+/** What limits a change of the timer that declares a server dead. */
+export interface DetectionRules {
+  /** Says why the timer must not be shortened, e.g. because a cloud asks for it. */
+  whyKeepDetection?: string | undefined;
+  /** Says why the timer must not be as long as it is in this cluster; undefined if it may. */
+  whyNotLonger?: (changed: Pick<LabSpec, 'stack' | 'edition' | 'settings'>) => string | undefined;
+  /** A risk that any new value has. */
+  furtherRisk?: string | undefined;
+}
+
 /** What is tuned: the files of a user's cluster, or a stack with its settings. */
-export interface Subject {
+export interface Subject extends DetectionRules {
   /** The changes that follow from the configuration alone: remedies, and recipes such as portblock. */
   changes: readonly Change[];
   /** Returns the cluster that is built with these changes. */
   variant(changes: readonly Change[]): Promise<Variant>;
-  /** Says why the detection of a dead server must not be shortened, e.g. because a cloud asks for it. */
-  whyKeepDetection?: string | undefined;
   /** True if the user has accepted that the servers may both be active when they lose each other. */
   acceptsSplitBrain: boolean;
   assumptions: string[];

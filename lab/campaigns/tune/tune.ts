@@ -1,7 +1,8 @@
 import { noFalseAlarm } from '../../checks/no-false-alarm.ts';
 import { failedChecks, worstCrash, type Comparison, type Goal, type Tuning } from '../../results/tuning.ts';
+import { shortestPauseSeconds } from '../../stack/application-settings.ts';
 import { offersAfter } from './candidates.ts';
-import { longestPauseSeconds, pauseAssumptions, shortOfPause } from './detection.ts';
+import { longestPauseSeconds, shortOfPause } from './detection.ts';
 import {
   compare,
   measureSide,
@@ -40,7 +41,8 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
   const startedMs = performance.now();
   const elapsedSeconds = (): number => Math.round((performance.now() - startedMs) / 1000);
   const original = await subject.variant([]);
-  const plan = { steps, pauseSeconds: goal.rideOutSeconds ?? longestPauseSeconds(original.spec) };
+  const pauseSeconds = goal.rideOutSeconds ?? longestPauseSeconds(original.spec);
+  const plan = { steps, pauseSeconds: Math.max(shortestPauseSeconds, pauseSeconds) };
 
   // The runs of the unchanged cluster use the cores that the trials leave.
   timeLeft.setUpcoming(steps.flatMap(runsOf));
@@ -63,7 +65,7 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
     proof: proven.proof,
     flaws,
     acceptsSplitBrain: subject.acceptsSplitBrain,
-    shortOfPause: shortOfPause(spec, goal.rideOutSeconds),
+    shortOfPause: shortOfPause(spec, goal.rideOutSeconds, subject),
   });
   const fullRuns = proven.after.flat().filter(({ outcome }) => !outcome.isTrial);
   const offers = offersAfter(fullRuns.map(({ record }) => record));
@@ -91,7 +93,7 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
       .map(described),
     flaws: judged.verdict === 'unknown' ? original.flaws : flaws,
     proof: proven.proof,
-    assumptions: [...subject.assumptions, ...pauseAssumptions(spec)],
+    assumptions: subject.assumptions,
     took: { searchSeconds, seconds: elapsedSeconds() },
   };
 }

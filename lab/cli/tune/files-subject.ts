@@ -17,8 +17,8 @@ import { openCluster, type OpenedCluster } from '../load/open-cluster.ts';
 import { stackFrom } from '../load/own-stack.ts';
 import { assignments } from '../options.ts';
 import type { CliContext } from '../program.ts';
+import { detectionRulesOf } from './detection-rules.ts';
 import { flawsAmong, isDealtWith } from './flaws.ts';
-import { whyKeepDetection } from './keep-detection.ts';
 
 export interface FilesRequest {
   /** The twin of the unchanged files. */
@@ -51,7 +51,7 @@ export async function filesSubject(request: FilesRequest, context: CliContext): 
       variants.set(key, variant);
       return variant;
     },
-    whyKeepDetection: whyKeepDetection(cluster),
+    ...detectionRulesOf(cluster),
     acceptsSplitBrain: findings.some(({ id, accepted }) => id === 'no-fencing' && accepted !== undefined),
     assumptions: assumptionsOf(request, cluster, findings),
   };
@@ -113,7 +113,7 @@ function assumptionsOf(
     ...(others.length === 0
       ? []
       : [`Both sides also ran with ${others.join(' ')}, which is not in the patch.`]),
-    ...[whyKeepDetection(cluster) ?? []].flat(),
+    ...[detectionRulesOf(cluster).whyKeepDetection ?? []].flat(),
     ...findings.filter(isGap).map((gap) => `The audit is incomplete at ${placeText(gap)}: ${gap.message}`),
   ];
 }

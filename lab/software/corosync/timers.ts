@@ -20,7 +20,31 @@ export const tokenRetransmitMs = (tokenMs: number): number => Math.floor(tokenMs
 export const defaultTokenMs = 3000;
 
 /** Each node after the second adds this to the token timeout (corosync.conf(5)). */
-export const defaultTokenCoefficientMs = 650;
+const defaultTokenCoefficientMs = 650;
+
+/** Returns the time that Corosync adds to the token timeout in a cluster of this size. */
+export function furtherTokenMsOf(nodeCount: number, settings: Settings): number {
+  return Math.max(0, nodeCount - 2) * Number(settings['token_coefficient'] ?? defaultTokenCoefficientMs);
+}
+
+/** knet_ping_interval, knet_ping_timeout and knet_pong_count of a link, if corosync.conf sets them. */
+export interface LinkOptions {
+  intervalMs?: number | undefined;
+  timeoutMs?: number | undefined;
+  pongCount?: number | undefined;
+}
+
+/** Returns the pings of a link after a fresh start (exec/totemconfig.c, calc_knet_ping_timers). */
+export function pingsOf(
+  tokenMs: number,
+  { intervalMs, timeoutMs, pongCount = 2 }: LinkOptions,
+): Record<keyof LinkOptions, number> {
+  return {
+    intervalMs: intervalMs ?? Math.floor(tokenMs / (2 * pongCount)),
+    timeoutMs: timeoutMs ?? Math.floor(tokenMs / pongCount),
+    pongCount,
+  };
+}
 
 /** What the detection of a lost server depends on, in addition to the settings. */
 export interface MembershipOptions {
@@ -28,6 +52,8 @@ export interface MembershipOptions {
    * The time that Corosync adds to the token timeout in clusters of more than two nodes (token_coefficient).
    */
   furtherTokenMs?: number;
+  /** What each link sets for knet's pings (default: nothing). */
+  links?: readonly LinkOptions[];
   /** How long a quorum device may take to vote after a change. */
   voteMs?: number;
 }
@@ -39,26 +65,45 @@ export function detectionMs(settings: Settings, { furtherTokenMs = 0 }: Membersh
   return token + Number(settings['consensus'] ?? consensusMs(token));
 }
 
-/** The heartbeat thread of libknet looks at its timers this often (KNET_THREADS_TIMER_RES). */
+/** The reverse of `detectionMs`: returns the time that Corosync adds to the token timeout. */
+export function furtherTokenMsWithin(settings: Settings, untilLostMs: number): number {
+  const { consensus } = settings;
+  const tokenMs =
+    consensus === undefined ? untilLostMs / (1 + consensusPerToken) : untilLostMs - Number(consensus);
+  return Math.max(0, Math.round(tokenMs) - numberSetting(settings, 'token'));
+}
+
+/** The threads of libknet look at their timers this often (KNET_THREADS_TIMERES). */
 const knetTickMs = 200;
+/** The default of `join`, the time between two attempts to form a membership. */
+const defaultJoinMs = 50;
 
 /**
- * Returns the longest pause of a server that does not get it declared lost, whenever the pause begins.
+ * Returns the longest pause of a server that does not get it declared lost.
  *
- * The last token may be a whole round old. And the peer has taken its links down meanwhile. It pings every
- * quarter of the token, and uses a link again after three answers that took less than half of the token
- * (corosync.conf(5), knet_ping_interval and knet_ping_timeout; libknet, process_pong).
- * @param untilLostMs the result of `detectionMs`
- * @returns `heldMs` if the last pings of the pause are answered when it ends, as on a twin, and `lostMs` if not
+ * The peer waits for token and consensus, counted from the last token, which may be a whole round old. By then
+ * the servers must have exchanged a join message, which needs a link that is up on both sides:
+ *
+ * - Each side takes its links down when an answer to its pings is overdue; the paused one does so as it wakes
+ *   (libknet, _handle_check_each).
+ * - A link is up again after `knet_pong_count` + 1 answers, and each ping waits for a tick.
+ * - If the pause has interrupted the discovery of its MTU, that takes one more tick (threads_pmtud.c).
  */
-export function survivedPause(settings: Settings, untilLostMs: number): { heldMs: number; lostMs: number } {
-  const tokenMs =
-    'consensus' in settings
-      ? untilLostMs - Number(settings['consensus'])
-      : untilLostMs / (1 + consensusPerToken);
-  const threePingsMs = 3 * (tokenMs / 4 + knetTickMs);
-  const lostMs = untilLostMs - tokenRetransmitMs(tokenMs) - threePingsMs;
-  return { heldMs: lostMs + tokenMs / 2, lostMs };
+export function survivedPauseMs(settings: Settings, options: MembershipOptions = {}): number {
+  const { furtherTokenMs = 0, links = [{}] } = options;
+  const tokenMs = numberSetting(settings, 'token') + furtherTokenMs;
+  const linksUpMs = links
+    .map((link) => pingsOf(tokenMs, link))
+    .map(({ intervalMs, pongCount }) => (pongCount + 1) * (intervalMs + knetTickMs) + knetTickMs);
+  const joinMs = Number(settings['join'] ?? defaultJoinMs);
+  return detectionMs(settings, options) - roundMsOf(settings, tokenMs) - Math.max(...linksUpMs) - joinMs;
+}
+
+/** Returns the longest time between two tokens. */
+function roundMsOf(settings: Settings, tokenMs: number): number {
+  const sends = Number(settings['token_retransmits_before_loss_const'] ?? 4) + 0.2;
+  const retransmitMs = Number(settings['token_retransmit'] ?? Math.floor(tokenMs / sends));
+  return Math.max(retransmitMs, Number(settings['hold'] ?? 0));
 }
 
 export function detectionTimer(settings: Settings, options: MembershipOptions): Timer {

@@ -1,6 +1,7 @@
 import { newValue, type Advice, type Safeguards } from '../../results/advice.ts';
 import type { Settings } from '../../stack.ts';
-import { aboutDetectionAfter, type DetectionValues, type ShorterDetection } from '../shorter-detection.ts';
+import { pauseBetweenHeartbeatsMs } from '../pause-limit.ts';
+import { aboutDetectionFor, type DetectionValues, type ShorterDetection } from '../shorter-detection.ts';
 
 /** Below this, heartbeat often declares a busy server dead. */
 const minDeadtime = 4;
@@ -40,7 +41,7 @@ export function shorterDeadtimes(settings: Settings): ShorterDetection[] {
     .map(({ to, newKeepalive }) => ({
       advice: {
         ...newDeadtime(settings, to, newKeepalive),
-        ...aboutDetectionAfter(to, settings),
+        ...aboutDetectionFor(pauseBetweenHeartbeatsMs(1000 * to, 1000 * newKeepalive), settings),
         source,
       },
       leastSeconds: to - newKeepalive + detectionLagSeconds,

@@ -1,4 +1,4 @@
-import { tokenRetransmitMs, detectionMs } from '../../../lab/software/corosync/timers.ts';
+import { tokenRetransmitMs, detectionMs, survivedPauseMs } from '../../../lab/software/corosync/timers.ts';
 import type { Health, Settings } from '../../../lab/stack.ts';
 import type { FaultTargets, OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
@@ -90,6 +90,7 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
     },
     detectionMs: detectionMs(settings, options),
     heartbeatIntervalMs: tokenRetransmitMs(numberSetting(settings, 'token')),
+    pauseLimits: [{ ms: survivedPauseMs(settings, options) }],
     failsBack: options.failsBack ?? false,
     joinSeconds: detectionMs(settings, options) / 1000 + joinDelaySeconds,
     waits: waitsOf(settings, options),

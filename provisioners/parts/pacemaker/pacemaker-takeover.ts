@@ -27,7 +27,7 @@ export function firstPhases(takeover: Takeover, settings: Settings, options: Tak
       on,
       about,
       settings,
-      shorten: forPhase(shorterTokens(settings)[0]?.advice, soonerTakeover),
+      shorten: forPhase(shorterTokens(settings, options)[0]?.advice, soonerTakeover),
     }),
     // The fence phase is not tied to a node by default, because any server may run the fence device.
     ...(options.fences ? [phase('fence', { about, settings, ...delayDetails, ...endsOnConfirmation })] : []),

@@ -13,6 +13,7 @@ import { run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
+import { pauseLimitsOf, timersOfInstance } from './instance-timers.ts';
 import { confStep, keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
 import { parseKeepalivedLine, entersFault, lastStateCommand } from '../../../lab/software/keepalived/log.ts';
 import { drbdSilenceMs } from '../../../lab/software/drbd/timers.ts';
@@ -79,9 +80,13 @@ export function givenUp(layout: Layout, node: string): Hopeless {
 
 function modelOf(layout: Layout, settings: Settings): Manager {
   const { node: server, configuration } = masterOf(layout);
-  const { options, name = '' } = configuration.keepalived?.instances[0] ?? {};
-  const interval = advertSecondsOf(settings);
-  const advertisements = detectionTimer(settings);
+  const instances = configuration.keepalived?.instances ?? [];
+  const tested = instances.find(({ resources }) => resources.some(({ id }) => id === layout.address.id));
+  const instance = tested ?? instances[0];
+  const { options, name = '' } = instance ?? {};
+  const timers = instance === undefined ? settings : timersOfInstance(configuration, instance, settings);
+  const interval = advertSecondsOf(timers);
+  const advertisements = detectionTimer(timers);
   const deadSeconds = advertisements.mostSeconds;
   const replication = {
     name: 'replication',
@@ -144,6 +149,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     },
     detectionMs: 1000 * deadSeconds,
     heartbeatIntervalMs: 1000 * interval,
+    pauseLimits: pauseLimitsOf(layout, settings),
     failsBack,
     joinSeconds: deadSeconds + preemptSeconds,
     waits: {

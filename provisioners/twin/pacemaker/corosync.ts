@@ -49,6 +49,9 @@ function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: L
   return undefined;
 }
 
+/** Returns false if the twin generates a corosync.conf instead of the user's. */
+export const usesOwnConf = (layout: Layout): boolean => whyUnusable(layout) === undefined;
+
 export function nodeIdOf({ servers }: Layout, server: Server): number {
   return Number(valueOf(server.entry, 'nodeid') ?? servers.indexOf(server) + 1);
 }

@@ -1,17 +1,19 @@
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
 import { childrenOf, xmlOf } from '../../../lab/own-cluster/tools/element.ts';
-import { defaultTokenCoefficientMs } from '../../../lab/software/corosync/timers.ts';
+import { checkCommand, reloadCommand } from '../../../lab/software/corosync/reload.ts';
+import { furtherTokenMsOf } from '../../../lab/software/corosync/timers.ts';
 import type { LiveSettings, Settings } from '../../../lab/stack.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
-import { numberSetting } from '../../../lab/stack/settings.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import { idleCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
 import { behaviourPath } from '../fencing/power-switch.ts';
 import type { Layout } from '../layout.ts';
 import type { Server } from '../servers.ts';
+import { serverSettings } from '../tunables.ts';
 import { cibOf } from './cib.ts';
 import { loadCibSteps } from './load-cib.ts';
-import { corosyncConfOf } from './corosync.ts';
+import { linkOptionsOf } from './link-options.ts';
+import { corosyncConfOf, usesOwnConf } from './corosync.ts';
 import { behaviourFile } from './fence-devices.ts';
 
 /** These settings restart no service, and cannot decide whether the cluster starts. */
@@ -47,23 +49,19 @@ export function livePacemaker(layout: Layout, cib: Cib, preferred: Server): Live
   };
 }
 
-/** Returns what Corosync adds to the token timeout for each node after the second. */
-export function furtherTokenMs({ servers }: Layout, settings: Settings): number {
-  return (servers.length - 2) * Number(settings['token_coefficient'] ?? defaultTokenCoefficientMs);
-}
-
 function corosyncSteps(layout: Layout, first: readonly string[], settings: Settings): PlanStep[] {
-  const tokenMs = numberSetting(settings, 'token') + furtherTokenMs(layout, settings);
   return [
     ...layout.servers.map((server) =>
       file([server.node], '/etc/corosync/corosync.conf', corosyncConfOf(layout, server, settings)),
     ),
-    run(first, 'Let Corosync read its configuration again', ['corosync-cfgtool -R']),
-    wait(
-      layout.nodes,
-      'Corosync to use the new token timeout',
-      `corosync-cmapctl -g runtime.config.totem.token | tee /dev/stderr | grep -q ' = ${tokenMs}$'`,
-      { timeoutMs: 30_000 },
-    ),
+    run(first, 'Let Corosync read its configuration again', [reloadCommand]),
+    ...layout.servers.map(({ node, configuration }) => {
+      const own = serverSettings(configuration, settings);
+      const check = checkCommand(own, {
+        furtherTokenMs: furtherTokenMsOf(layout.servers.length, own),
+        links: usesOwnConf(layout) ? linkOptionsOf(configuration) : [{}],
+      });
+      return wait([node], 'Corosync to use the new timers', check, { timeoutMs: 30_000 });
+    }),
   ];
 }

@@ -24,7 +24,9 @@ import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
 import { ignoredSettingProblems } from './ignored-settings.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
-import { furtherTokenMs, livePacemaker } from './live-changes.ts';
+import { linkOptionsOf } from './link-options.ts';
+import { livePacemaker } from './live-changes.ts';
+import { monitorLimits } from './pause-limits.ts';
 import { loadCibSteps } from './load-cib.ts';
 import { metaSetting, preferenceOf, stickinessOf } from './preference.ts';
 import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
@@ -33,6 +35,8 @@ import { quorumDeviceOf, sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import type { HealthCheck } from '../../model/cluster-model.ts';
 import { checkThat } from '../../parts/guest/conditions.ts';
 import { sbdDisks } from '../shared-disks.ts';
+import { furtherTokenMsOf } from '../../../lab/software/corosync/timers.ts';
+import { watchdogLimits } from '../../../lab/software/sbd/timers.ts';
 import { dcDeadtimeSeconds } from '../../../lab/software/pacemaker/timers.ts';
 
 const startTimeoutSeconds = 180;
@@ -79,7 +83,8 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         drbd: leader.primitive,
         promotable: plainWord(leader.outermost, 'the id', layout.mainFile),
         ...(!leader.isPromoted && { anyOf: layout.nodes }),
-        furtherTokenMs: furtherTokenMs(layout, settings),
+        furtherTokenMs: furtherTokenMsOf(layout.servers.length, settings),
+        links: layout.servers.flatMap(({ configuration }) => linkOptionsOf(configuration)),
         ...(quorumHelper && { voteMs: numberSetting(settings, 'qdevice.sync_timeout') }),
         fences: fences(settings),
         fenceDelays: (victim) => fenceDelays(layout, victim, settings),
@@ -99,6 +104,11 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
       const failback = { server: preferred.node, nameInLog: preferred.member, afterBanMs };
       return {
         ...base,
+        pauseLimits: [
+          ...(base.pauseLimits ?? []),
+          ...watchdogLimits(settings),
+          ...monitorLimits(layout, settings),
+        ],
         waits: { ...base.waits, ...(base.failsBack && { failback }) },
         networks: { ...base.networks, ...(quorumHelper && { quorum: quorumHelper.network }) },
         targets: {

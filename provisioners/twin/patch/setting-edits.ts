@@ -54,7 +54,17 @@ export function editsOfSettings(
     [...Object.keys(settings), name].indexOf(name);
   for (const [name, value] of assignments.toSorted((a, b) => rankOf(a) - rankOf(b)))
     edits.push(...editsOf(configuration, name, value, [...earlier, ...edits]));
-  return edits;
+  return [...edits, ...versionEdits(configuration, edits)];
+}
+
+/** A changed corosync.conf gets a higher config_version, so that a node with the old file cannot join. */
+function versionEdits(configuration: Configuration, edits: readonly Edit[]): Edit[] {
+  const version = valueOf(configuration.corosync?.options, 'totem.config_version') ?? '';
+  // Corosync does not compare the version 0.
+  if (editsOfKind(edits, 'corosync').length === 0 || !/^0*[1-9]\d*$/.test(version)) return [];
+  return [
+    { kind: 'corosync', section: 'totem', name: 'config_version', value: String(BigInt(version) + 1n) },
+  ];
 }
 
 function editsOf(

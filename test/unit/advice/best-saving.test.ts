@@ -27,7 +27,7 @@ describe('the advice on a stall', () => {
 
   it('comes after the remedy for a failure, and names its risk', () => {
     expect(shown(adviceRun('just-after-a-retry'))).to.match(
-      /state-stays-behind: .* To shorten it: .* Risk: a server that is too busy to send a heartbeat for 1\.5 s/,
+      /state-stays-behind: .* To shorten it: .* Risk: a server that pauses for more than 0\.9 s/,
     );
   });
 

@@ -2,11 +2,13 @@
 import type { Configuration } from '../../../../lab/own-cluster/cluster.ts';
 import { resourcesOf, startedBefore } from '../../../../lab/own-cluster/resources.ts';
 import { nameOf, secondsOf, sourcesOf, valueOf, type Source } from '../../../../lab/own-cluster/source.ts';
+import { reloadCommand, whyTwoReloads } from '../../../../lab/software/corosync/reload.ts';
 import { shellQuote } from '../../../../lab/util/programs/shell-quote.ts';
 import { secretStandIn } from '../../../../lab/util/text/secrets.ts';
 import type { Command } from '../change.ts';
 import { nfsFiles } from '../edit-files.ts';
 import { editsOfKind, isCibEdit, type Edit } from '../edit.ts';
+import { corosyncCheck } from './corosync-check.ts';
 import { pacemakerCommands } from './pacemaker.ts';
 
 /** Returns the commands in a safe order. For example, dopd must run before DRBD calls it. */
@@ -49,6 +51,7 @@ function corosyncCommands(configuration: Configuration, all: readonly Edit[]): C
         why: `${why} The servers must not count votes differently, so stop all of them, the active one last.`,
       },
       { on: 'every server', command: 'systemctl start corosync pacemaker', restarts: null },
+      ...corosyncCheck(configuration, edits),
     ];
   const restartDevice: Command = {
     on: 'every server',
@@ -57,7 +60,8 @@ function corosyncCommands(configuration: Configuration, all: readonly Edit[]): C
     why: 'Do this on one server at a time, while all servers are up.',
   };
   return [
-    { on: 'one server', command: 'corosync-cfgtool -R', restarts: null, why },
+    { on: 'one server', command: reloadCommand, restarts: null, why: `${why} ${whyTwoReloads}` },
+    ...corosyncCheck(configuration, edits),
     ...(hasDevice ? [restartDevice] : []),
   ];
 }

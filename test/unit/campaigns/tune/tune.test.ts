@@ -1,8 +1,5 @@
 import { expect } from 'chai';
-import { shortOfPause } from '../../../../lab/campaigns/tune/detection.ts';
 import type { CheckResult } from '../../../../lab/results/record.ts';
-import { filesOf } from '../../../own-clusters/files.ts';
-import { plannedTwin } from '../../provisioners/twin/planned-twin.ts';
 import { Tuning, worstCrash } from '../../../../lab/results/tuning.ts';
 import { renderTuningHtml } from '../../../../reports/tuning/html.ts';
 import { renderTuning } from '../../../../reports/tuning/text.ts';
@@ -27,7 +24,7 @@ describe('a tuning', function () {
   const tuned = (world: World) => tuneModel(tools, world);
 
   it('calculates the timers, and needs one trial for each', async () => {
-    const { trials, ...tuning } = await tuned({ set: quickDevice, goal: { rideOutSeconds: 3 } });
+    const { trials, ...tuning } = await tuned({ set: quickDevice, goal: { rideOutSeconds: 1.7 } });
     expect(changesOf(tuning)).to.deep.equal([...usual, shorterDelay, 'token=2150']);
     expect(tuning.changes.map(({ gainSeconds }) => gainSeconds?.toFixed(2))).to.deep.equal([
       undefined,
@@ -38,14 +35,14 @@ describe('a tuning', function () {
     expect(trials).to.have.length(4);
     expect(worstCrash(tuning.proof, 'before')?.stallSeconds).to.equal(26.7);
     expect(worstCrash(tuning.proof, 'after')?.stallSeconds).to.be.closeTo(13.73, 0.001);
-    expect(tuning.pause).to.deep.equal({ triedSeconds: 3, beforeSeconds: 4.5, afterSeconds: 3 });
+    expect(tuning.pause).to.deep.equal({ triedSeconds: 1.7, beforeSeconds: 2.7, afterSeconds: 1.7 });
     expect(Tuning.parse(tuning).verdict).to.equal('pass');
   });
 
   it('keeps the detection without --ride-out, and a delay that the device needs', async () => {
     const tuning = await tuned({ goal: { maxStallSeconds: 10 } });
     expect(changesOf(tuning)).to.deep.equal(usual);
-    expect(tuning.pause).to.deep.equal({ triedSeconds: 4.5, beforeSeconds: 4.5, afterSeconds: 4.5 });
+    expect(tuning.pause).to.deep.equal({ triedSeconds: 2.7, beforeSeconds: 2.7, afterSeconds: 2.7 });
     expect(tuning.verdict).to.equal('fail');
     expect(tuning.reasons).to.deep.equal(['Clients stall for 17.6 s in power-cut, and the goal is 10 s.']);
     expect(tuning.instructions?.diff).to.include(portblock.change);
@@ -53,7 +50,7 @@ describe('a tuning', function () {
   });
 
   it('keeps the detection on a cloud that asks for it, and does not offer it either', async () => {
-    const tuning = await tuned({ goal: { rideOutSeconds: 3 }, subject: { whyKeepDetection: 'Azure' } });
+    const tuning = await tuned({ goal: { rideOutSeconds: 1.7 }, subject: { whyKeepDetection: 'Azure' } });
     expect(changesOf(tuning)).to.deep.equal(usual);
     expect(tuning.offers.map(({ setting }) => setting?.name)).to.not.include('token');
   });
@@ -61,20 +58,20 @@ describe('a tuning', function () {
   it('names a split brain as the risk of a shorter detection without fencing', async () => {
     const { changes } = await tuned({
       set: { 'property.stonith-enabled': 'false' },
-      goal: { rideOutSeconds: 3 },
+      goal: { rideOutSeconds: 1.7 },
     });
     expect(changes.at(-1)?.risk).to.equal(
-      'pauses of 3 to 4.5 s can now cause a split brain, because nothing fences',
+      'pauses of 1.7 to 2.7 s can now cause a split brain, because nothing fences',
     );
   });
 
   it('gives up no more than the goal needs', async () => {
-    const tuning = await tuned({ set: quickDevice, goal: { rideOutSeconds: 3, maxStallSeconds: 17 } });
+    const tuning = await tuned({ set: quickDevice, goal: { rideOutSeconds: 1.7, maxStallSeconds: 17 } });
     expect(changesOf(tuning)).to.deep.equal([...usual, shorterDelay]);
   });
 
   it('adds a spare change if the proof misses the goal without it', async () => {
-    const goal = { rideOutSeconds: 3, maxStallSeconds: 17 };
+    const goal = { rideOutSeconds: 1.7, maxStallSeconds: 17 };
     const tuning = await tuned({ set: quickDevice, goal, lateMomentSeconds: 2 });
     expect([tuning.verdict, changesOf(tuning)]).to.deep.equal([
       'pass',
@@ -90,26 +87,20 @@ describe('a tuning', function () {
       twist: (record) => ({ ...record, verdict: 'pass', checks: record.checks.map(isHarmless) }),
     });
     expect(tuning.verdict).to.equal('fail');
-    expect(tuning.reasons).to.deep.equal(['The timers allow a pause of only 4.5 s, and the goal is 500 s.']);
+    expect(tuning.reasons).to.deep.equal([
+      'The timers allow a pause of only 2.7 s, and the goal is 500 s. The monitor of disk times out after 90 s, ' +
+        'and lab does not change the timeouts of operations.',
+    ]);
   });
 
-  it("names SBD's watchdog if that is what limits the pause", async () => {
-    const { stack, settings } = await plannedTwin(tools, filesOf('lost-locks'));
-    const cluster = {
-      stack,
-      edition: 'current',
-      settings: { ...settings, 'sbd.watchdogTimeout': 5 },
-    } as const;
-    expect(shortOfPause(cluster, 3.8)).to.equal(undefined);
-    expect(shortOfPause(cluster, 4)).to.equal(
-      "The timers allow a pause of only 3.8 s, and the goal is 4 s. SBD's watchdog timeout is too short for that, " +
-        'and lab does not change the timers of SBD.',
-    );
+  it('tries a pause, also if the timers allow none', async () => {
+    const { pause } = await tuned({ set: { token: 600 } });
+    expect(pause).to.deep.equal({ triedSeconds: 0.1, beforeSeconds: 0, afterSeconds: 0 });
   });
 
   it('lengthens the detection for a longer pause', async () => {
-    const tuning = await tuned({ goal: { rideOutSeconds: 10 } });
-    expect(changesOf(tuning)).to.deep.equal([...usual, 'token=6200']);
+    const tuning = await tuned({ goal: { rideOutSeconds: 6.7 } });
+    expect(changesOf(tuning)).to.deep.equal([...usual, 'token=6250']);
     expect(tuning.proof.at(-1)?.before[0]?.verdict).to.equal('fail');
     expect(tuning.verdict).to.equal('pass');
   });
@@ -117,7 +108,7 @@ describe('a tuning', function () {
   it('keeps two timers of which neither gains alone', async () => {
     const world = {
       set: quickDevice,
-      goal: { rideOutSeconds: 3 },
+      goal: { rideOutSeconds: 1.7 },
       retries: [14, 28],
       subject: { changes: [remedy] },
     };
@@ -125,7 +116,7 @@ describe('a tuning', function () {
   });
 
   it('keeps a timer whose gain a lucky first moment hides', async () => {
-    const world = { goal: { rideOutSeconds: 3 }, retries: [17.7, 35], lateMomentSeconds: 0.5 };
+    const world = { goal: { rideOutSeconds: 1.7 }, retries: [17.7, 35], lateMomentSeconds: 0.5 };
     const { changes } = await tuned({ ...world, subject: { changes: [remedy] } });
     expect([changes[1]?.change, changes[1]?.gainSeconds]).to.deep.equal(['token=2150', 35 - 17.7]);
   });
@@ -133,7 +124,7 @@ describe('a tuning', function () {
   it('drops timers that the retries of the clients swallow', async () => {
     const tuning = await tuned({
       set: quickDevice,
-      goal: { rideOutSeconds: 3 },
+      goal: { rideOutSeconds: 1.7 },
       subject: { changes: [remedy] },
     });
     expect(changesOf(tuning)).to.deep.equal([remedy.change]);
@@ -158,7 +149,7 @@ describe('a tuning', function () {
       record.scenario === 'fencing-race' && record.settings['power-nfs1.pcmk_delay_base'] === '3s'
         ? failing(record, 'active-server-survives')
         : record;
-    const tuning = await tuned({ set: quickDevice, goal: { rideOutSeconds: 3 }, twist });
+    const tuning = await tuned({ set: quickDevice, goal: { rideOutSeconds: 1.7 }, twist });
     expect([tuning.verdict, changesOf(tuning)]).to.deep.equal(['pass', [...usual, 'token=2150']]);
     expect(tuning.dropped[0]?.why).to.include('fencing-race failed active-server-survives');
   });
@@ -168,8 +159,8 @@ describe('a tuning', function () {
       record.scenario === 'short-pause' && record.settings['token'] === 2150
         ? failing(record, 'no-false-alarm')
         : record;
-    const tuning = await tuned({ goal: { rideOutSeconds: 3 }, twist });
-    expect([tuning.verdict, changesOf(tuning)]).to.deep.equal(['pass', [...usual, 'token=2700']]);
+    const tuning = await tuned({ goal: { rideOutSeconds: 1.7 }, twist });
+    expect([tuning.verdict, changesOf(tuning)]).to.deep.equal(['pass', [...usual, 'token=2950']]);
   });
 
   it('takes back a change for which the audit has a new finding', async () => {
@@ -203,7 +194,7 @@ describe('a tuning', function () {
   });
 
   it('tells what was reached, and what remains', async () => {
-    const reached = await tuned({ set: quickDevice, goal: { rideOutSeconds: 3, maxStallSeconds: 14 } });
+    const reached = await tuned({ set: quickDevice, goal: { rideOutSeconds: 1.7, maxStallSeconds: 14 } });
     const missed = await tuned({ goal: { maxStallSeconds: 10 }, flaws: () => [flaw('one-link', 'warning')] });
     const texts = [reached, missed].map((each) => renderTuning(each, { colour: false, width: 100 }));
     expectGolden('tune/terminal.txt', texts.join('\n\n'));

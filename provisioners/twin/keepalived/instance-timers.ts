@@ -1,0 +1,63 @@
+import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
+import type { Instance, Keepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
+import { isOff, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
+import { defaultMissedAdverts, survivedPauseMs } from '../../../lab/software/keepalived/timers.ts';
+import { wakingMs, type PauseLimit } from '../../../lab/software/pause-limit.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { addedOptions } from '../additions.ts';
+import type { Layout } from '../layout.ts';
+import { changedTunables } from '../tuned-files.ts';
+import { serverSettings } from '../tunables.ts';
+
+/** Returns the timers with which a vrrp_instance runs on the twin. Each instance has its own. */
+export function timersOfInstance(
+  configuration: Configuration,
+  instance: Instance,
+  settings: Settings,
+): Settings {
+  const written = valueOf(instance.options, 'advert_int');
+  const isAdded = addedOptions(configuration, settings).some(([name]) => name === 'advert_int');
+  const isChanged = changedTunables(configuration, settings).some(
+    ({ setting }) => setting.name === 'advert_int',
+  );
+  const isSet = isAdded || (isChanged && written !== undefined);
+  return {
+    advert_int: Number(isSet ? settings['advert_int'] : (written ?? 1)),
+    down_timer_adverts: missedAdvertsOf(configuration.keepalived, instance),
+  };
+}
+
+/** In strict mode, keepalived ignores down_timer_adverts (keepalived/vrrp/vrrp.c, vrrp_complete_instance). */
+function missedAdvertsOf(keepalived: Keepalived | undefined, { options }: Instance): number {
+  const strictMode = optionOf(options, 'strict_mode');
+  const isStrict =
+    strictMode === undefined
+      ? optionOf(keepalived?.globals, 'vrrp_strict') !== undefined
+      : !isOff(strictMode.value);
+  const written =
+    valueOf(options, 'down_timer_adverts') ?? valueOf(keepalived?.globals, 'vrrp_down_timer_adverts');
+  return isStrict ? defaultMissedAdverts : Number(written ?? defaultMissedAdverts);
+}
+
+/** A pause hits all instances of a server, also those whose address the twin does not test. */
+export function pauseLimitsOf({ servers }: Layout, settings: Settings): PauseLimit[] {
+  return servers.flatMap(({ configuration }) => [
+    ...(configuration.keepalived?.instances ?? []).map((instance) => ({
+      ms: survivedPauseMs(timersOfInstance(configuration, instance, settings)),
+    })),
+    ...checkLimits(configuration, serverSettings(configuration, settings)),
+  ]);
+}
+
+/** A check that is running when the pause begins times out. With `fall 1`, that is enough to fail it. */
+function checkLimits({ keepalived }: Configuration, settings: Settings): PauseLimit[] {
+  const tracked = (keepalived?.instances ?? [])
+    .flatMap(({ options }) => options)
+    .flatMap(({ name, value }) => (name === 'track_script' ? value.split(' ', 1) : []));
+  return tracked
+    .filter((name) => Number(settings[`${name}.fall`] ?? 1) <= 1)
+    .map((name) => ({
+      ms: 1000 * Number(settings[`${name}.timeout`] ?? settings[`${name}.interval`] ?? 1) - wakingMs,
+      obstacle: `The vrrp_script ${name} can time out in such a pause, and fails at once. Give it 'fall 2'.`,
+    }));
+}
