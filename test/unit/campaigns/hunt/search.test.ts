@@ -72,6 +72,8 @@ describe('the search of a hunt, on a simulated cluster', () => {
       steps.length === 1 ? steps.map((step) => step.do) : [],
     );
     expect(namedFaults.map(({ name }) => name).filter((name) => !single.includes(name))).to.deep.equal([
+      // A hunt keeps its faults until the cluster has reacted, and freeze covers a pause of that length.
+      'pause',
       'disk-full',
     ]);
   });
