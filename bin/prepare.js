@@ -38,7 +38,7 @@ if (process.env.npm_command !== 'ci' && process.platform === 'linux' && process.
 }
 
 // An installation without development packages needs no type declarations.
-const tsc = join(folder, 'node_modules', '@typescript', 'native', 'bin', 'tsc');
+const tsc = join(folder, 'node_modules', 'typescript', 'bin', 'tsc');
 if (existsSync(tsc)) {
   const { status } = spawnSync(process.execPath, [tsc, '--project', 'tsconfig.package.json'], {
     cwd: folder,

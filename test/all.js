@@ -10,7 +10,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ensureDependencies } from '../bin/dependencies.js';
 import { failuresIn } from './failures.js';
-import { unitTestsOf } from './portable-tests.js';
+import { mochaProgram, unitTestFiles } from './portable-tests.js';
 import { staticChecks } from './static-checks.js';
 import { sweptFolder } from './swept-folder.js';
 import { lackOfWindowsNode } from './windows/node-for-windows.js';
@@ -84,7 +84,8 @@ async function tally([title, command]) {
 }
 
 const mocha = join(folder, 'node_modules', '.bin', 'mocha');
-const unitTests = unitTestsOf(folder, unitOnly);
+const unitTests = unitTestFiles();
+const unitFiles = unitOnly?.length ? unitOnly : unitTests.files;
 const matching = (pattern = '') => [
   '--fail-zero',
   '--grep',
@@ -139,7 +140,10 @@ const linuxSuites = () => [
 /** Its machines run in real time, so it has the host to itself, after all other suites. */
 const realCluster = ['a measurement of a real cluster', suite('real-cluster')];
 const runsAll = isLinux && unitOnly === undefined;
-const suites = [...(runsAll ? linuxSuites() : []), ['unit tests', [process.execPath, ...unitTests.args]]];
+const suites = [
+  ...(runsAll ? linuxSuites() : []),
+  ['unit tests', [process.execPath, mochaProgram, ...unitFiles]],
+];
 const lastSuites = runsAll ? withAllSuites(realCluster) : [];
 /** What does not apply to this host. It counts neither as passed nor as failed. */
 const notRun = isLinux

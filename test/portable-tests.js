@@ -1,5 +1,8 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { globSync, readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+const root = dirname(import.meta.dirname);
+export const mochaProgram = join(root, 'node_modules', 'mocha', 'bin', 'mocha.js');
 
 /** The parts of test/unit/ that need no programs, file modes, links or sockets of Linux. */
 const portable = [
@@ -18,26 +21,16 @@ const portable = [
 ];
 const except = ['stack/plans'];
 
-/**
- * Returns the arguments with which Node runs the unit tests that apply to this host, and the parts that do
- * not.
- * @param {string} folder the project's
- * @param {string[]} files to run instead
- */
-export function unitTestsOf(folder, files = []) {
-  const mocha = join(folder, 'node_modules', 'mocha', 'bin', 'mocha.js');
-  if (process.platform === 'linux') return { args: [mocha, ...files], leftOut: [] };
-  const all = readdirSync(join(folder, 'test', 'unit')).filter((name) => /^[^.]+$|\.test\.ts$/.test(name));
+/** Returns the files of the unit tests that apply to this host, and the parts of test/unit/ that do not. */
+export function unitTestFiles() {
+  const all = globSync('test/unit/**/*.test.ts', { cwd: root })
+    .map((path) => path.replaceAll('\\', '/'))
+    .sort();
+  if (process.platform === 'linux') return { files: all, leftOut: [] };
+  const isIn = (parts, file) => parts.some((part) => `${file}/`.startsWith(`test/unit/${part}/`));
+  const parts = readdirSync(join(root, 'test', 'unit')).filter((name) => /^[^.]+$|\.test\.ts$/.test(name));
   return {
-    args: [
-      mocha,
-      ...(files.length > 0
-        ? files
-        : [
-            ...portable.map((name) => `test/unit/${name}`),
-            ...except.map((name) => `--ignore=test/unit/${name}/**`),
-          ]),
-    ],
-    leftOut: [...all.filter((name) => !portable.includes(name)), ...except],
+    files: all.filter((file) => isIn(portable, file) && !isIn(except, file)),
+    leftOut: [...parts.filter((name) => !portable.includes(name)), ...except],
   };
 }

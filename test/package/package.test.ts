@@ -10,7 +10,7 @@ const checkout = fileURLToPath(new URL('../../', import.meta.url));
 const ownScenario = join(checkout, 'test/fixtures/own-scenarios/standby-reset.ts');
 const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
 const readme = readFileSync(join(checkout, 'README.md'), 'utf8');
-const tsc = join(checkout, 'node_modules/@typescript/native/bin/tsc');
+const tsc = join(checkout, 'node_modules/typescript/bin/tsc');
 
 /** Ends what hangs; the whole suite takes about a minute. */
 const timeout = 600_000;

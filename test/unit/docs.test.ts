@@ -61,14 +61,14 @@ function namedIdentifiers(markdown: string): string[] {
   return [...markdown.matchAll(/`([a-z]+[A-Z]\w*)`/g)].map(([, name = '']) => name);
 }
 
-/** Returns every word of the product's TypeScript files and of the lint rules. */
+/** Returns every word of the product's TypeScript files and of the rules about imports. */
 function wordsOfSources(): Set<string> {
   const files = ['lab', 'provisioners', 'reports', 'scenarios'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
       .filter((path) => path.endsWith('.ts'))
       .map((path) => join(folder, path)),
   );
-  return new Set([...files, 'eslint.config.js'].flatMap((file) => read(file).match(/\w+/g) ?? []));
+  return new Set([...files, 'test/unit/import-rules.ts'].flatMap((file) => read(file).match(/\w+/g) ?? []));
 }
 
 /** The words of commands that are shown: in `code`, or at the beginning of a line of a block. */

@@ -1,48 +1,22 @@
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { expect } from 'chai';
-import { ESLint } from 'eslint';
-import tseslint from 'typescript-eslint';
+import { sourceFiles } from '../import-graph.ts';
+import { brokenImportRules, mayImport } from './import-rules.ts';
 
-const { mayImport } = (await import(new URL('../../eslint.config.js', import.meta.url).href)) as {
-  mayImport: Readonly<Record<string, string>>;
-};
-
-/** The real configuration; the sources do not exist, so rules that need types are left out. */
-const eslint = new ESLint({
-  overrideConfig: [{ files: ['**/*.ts'], ...tseslint.configs.disableTypeChecked }],
-});
-
-async function lint(file: string, source: string): Promise<string[]> {
-  const [result] = await eslint.lintText(source, { filePath: file });
-  return (result?.messages ?? [])
-    .filter((message) => message.severity === 2)
-    .map((message) => `${message.ruleId ?? 'parser'}: ${message.message}`);
-}
-
+const root = join(import.meta.dirname, '..', '..');
 const importing = (path: string): string => `import { x } from '${path}';\nexport const y = x;\n`;
-const places = Object.keys(mayImport);
-const fileIn = (place: string): string => (place.endsWith('.ts') ? place : `${place}/some-file.ts`);
-const pathTo = (from: string, to: string): string =>
-  `${'../'.repeat(fileIn(from).split('/').length - 1) || './'}${fileIn(to)}`;
+const sources = sourceFiles(['*.ts', '{bench,lab,provisioners,reports,scenarios,test}/**/*.ts']).map(
+  (file) => ({ file, source: readFileSync(join(root, file), 'utf8') }),
+);
 
-describe('the rules of the house', () => {
-  /** Lints a file that imports from every place, and returns the places that it may not import from. */
-  async function refused(from: string): Promise<string[]> {
-    const targets = [...places, 'lab/cli', 'test', 'bench'].filter((to) => to !== from);
-    const imports = targets.map((to, n) => `import { x${n} } from '${pathTo(from, to)}';`);
-    const source = `${imports.join('\n')}\nexport const all = [${targets.map((_, n) => `x${n}`).join(', ')}];\n`;
-    const [result] = await eslint.lintText(source, { filePath: fileIn(from) });
-    const lines = (result?.messages ?? []).filter(({ severity }) => severity === 2).map(({ line }) => line);
-    return [...new Set(lines)].map((line) => targets[line - 1] ?? `line ${line}`);
-  }
-
-  for (const [from, allowed] of Object.entries(mayImport))
-    it(`let ${from} import ${allowed === '' ? 'nothing else' : allowed}`, async () => {
-      expect(await refused(from)).to.have.members(
-        [...places, 'lab/cli', 'test', 'bench'].filter(
-          (to) => to !== from && !allowed.split(' ').includes(to),
-        ),
-      );
-    });
+describe('the rules about imports', () => {
+  it('hold in every source file', () => {
+    expect(sources.map(({ file }) => file)).to.include.members(['index.ts', 'lab/cli/main.ts']);
+    expect(sources.flatMap(({ file, source }) => brokenImportRules(file, source))).to.deep.equal([]);
+  });
 
   it('let the folders of lab/ import in one direction', () => {
     const order = 'campaigns run own-cluster faults checks providers stack machines results util'.split(' ');
@@ -55,46 +29,83 @@ describe('the rules of the house', () => {
     expect(upwards).to.deep.equal([]);
   });
 
-  it('let the command line import everything but tests and bench', async () => {
-    expect(await refused('lab/cli')).to.have.members(['test', 'bench']);
-  });
-
-  const violations: [file: string, source: string, rule: string, says: string][] = [
-    ['lab/new-file.ts', importing('./util/time/wait.ts'), 'house/folders', 'may not import lab/util'],
-    ['lab/machines/clock.ts', importing('ssh2'), 'no-restricted-imports', 'only lab/machines/ssh.ts'],
-    ['lab/cli/main.ts', importing('ssh2'), 'no-restricted-imports', 'only lab/machines/ssh.ts'],
-    ['lab/faults/halt.ts', importing('node:process'), 'no-restricted-imports', 'use the global process'],
-    [
-      'lab/faults/halt.ts',
-      "export const load = () => import('./x.ts');\n",
-      'no-restricted-syntax',
-      'slips past',
-    ],
-    ['lab/results/record.ts', "export * from './stall.ts';\n", 'no-restricted-syntax', 'no barrels'],
-    ['lab/results/record.ts', "export { x } from './stall.ts';\n", 'no-restricted-syntax', 'no barrels'],
-    ['lab/results/record.ts', 'export default 1;\n', 'no-restricted-syntax', 'by its name'],
-    ['lab/results/record.ts', "console.log('hello');\n", 'no-console', 'console'],
-    ['lab/results/record.ts', '/* eslint-disable no-console */\nconsole.log(1);\n', 'no-console', 'console'],
-    ['reports/run/html.ts', "process.stdout.write('x');\n", 'no-restricted-properties', 'only lab/cli'],
-    ['lab/run/cluster/life-cycle.ts', 'process.exitCode = 1;\n', 'no-restricted-properties', 'only lab/cli'],
+  const violations: [file: string, source: string, says: string][] = [
+    ['lab/util/wait.ts', importing('../results/record.ts'), 'may not import lab/results/record.ts'],
+    ['lab/util/wait.ts', "import type { X } from '../stack.ts';\n", 'may not import lab/stack.ts'],
+    ['lab/real-cluster/conclude.ts', importing('../faults/halt.ts'), 'may not import lab/faults/halt.ts'],
+    ['lab/run/writers/writer.ts', importing('../run-once.ts'), 'may not import lab/run/run-once.ts'],
+    ['lab/new-file.ts', importing('./util/time/wait.ts'), 'may not import lab/util/time/wait.ts'],
+    ['lab/cli/main.ts', importing('../../test/golden.ts'), 'may not import test/golden.ts'],
+    ['lab/faults/halt.ts', "export const load = () => import('./x.ts');\n", 'calls import()'],
+    ['lab/results/record.ts', "export * from './stall.ts';\n", 'is a barrel'],
+    ['lab/results/record.ts', "export {\n  x,\n} from './stall.ts';\n", 'is a barrel'],
   ];
-  for (const [file, source, rule, says] of violations)
-    it(`condemn ${JSON.stringify(source.split('\n')[0])} in ${file}`, async () => {
-      const complaints = await lint(file, source);
-      expect(complaints.filter((each) => each.startsWith(rule) && each.includes(says))).to.have.length(
-        1,
-        complaints.join('\n'),
-      );
+  for (const [file, source, says] of violations)
+    it(`refuse ${JSON.stringify(source)} in ${file}`, () => {
+      expect(brokenImportRules(file, source)).to.have.length(1);
+      expect(brokenImportRules(file, source)[0]).to.include(says);
     });
 
-  const permitted: [file: string, source: string][] = [
-    ['lab/machines/ssh.ts', importing('ssh2')],
+  it('let the command line import every part, also when it needs it', () => {
+    const source = `${importing('../../reports/run/terminal.ts')}await import('./x.ts');\n`;
+    expect(brokenImportRules('lab/cli/main.ts', source)).to.deep.equal([]);
+  });
+});
+
+describe('lint', () => {
+  /** Each file has one mistake, or none if no rule is given. */
+  const cases: [file: string, source: string, rule?: string][] = [
+    ['lab/machines/clock.ts', "import 'ssh2';\n", 'no-restricted-imports'],
+    ['lab/cli/program.ts', "import 'ssh2';\n", 'no-restricted-imports'],
+    ['lab/faults/halt.ts', "import 'node:process';\n", 'no-restricted-imports'],
+    ['lab/results/default.ts', 'export default 1;\n', 'no-default-export'],
+    ['lab/results/print.ts', "console.log('hello');\n", 'no-console'],
+    ['reports/run/html.ts', "process.stdout.write('x');\n", 'no-restricted-properties'],
+    ['lab/run/exit.ts', 'process.exitCode = 1;\n', 'no-restricted-properties'],
+    ['lab/run/floating.ts', 'Promise.resolve(1);\n', 'no-floating-promises'],
+    ['test/unit/floating.test.ts', 'Promise.resolve(1);\n', 'no-floating-promises'],
+    ['lab/run/long.ts', 'Math.random();\n'.repeat(301), 'max-lines'],
+    ['bin/loose.js', 'export const isOne = (n) => n == 1;\n', 'eqeqeq'],
+    ['lab/machines/ssh.ts', "import 'ssh2';\n"],
     ['lab/cli/main.ts', "process.exitCode = 1;\nconsole.log('hello');\n"],
     ['lab/machines/fabric/main.ts', 'export const [, , folder] = process.argv;\n'],
-    ['bench/main.ts', `${importing('../lab/machines/fabric/start.ts')}console.log('hello');\n`],
+    ['bench/main.ts', "console.log('hello');\n"],
   ];
-  for (const [file, source] of permitted)
-    it(`permit ${JSON.stringify(source.split('\n')[0])} in ${file}`, async () => {
-      expect(await lint(file, source)).to.deep.equal([]);
+  let found: { filename: string; code: string }[];
+
+  before(() => {
+    const folder = mkdtempSync(join(tmpdir(), 'lab-lint-'));
+    for (const [file, source] of cases) {
+      mkdirSync(dirname(join(folder, file)), { recursive: true });
+      writeFileSync(join(folder, file), source);
+    }
+    cpSync(join(root, '.oxlintrc.jsonc'), join(folder, '.oxlintrc.jsonc'));
+    const compilerOptions = { strict: true, types: ['node'], typeRoots: [join(root, 'node_modules/@types')] };
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+    const { stdout } = spawnSync(
+      process.execPath,
+      [join(root, 'node_modules/oxlint/bin/oxlint'), '-f', 'json'],
+      {
+        cwd: folder,
+        env: { ...process.env, OXLINT_TSGOLINT_PATH: join(root, 'node_modules/.bin/tsgolint') },
+        encoding: 'utf8',
+        timeout: 25_000,
+      },
+    );
+    found = (JSON.parse(stdout) as { diagnostics: typeof found }).diagnostics;
+  });
+
+  for (const [file, source, rule] of cases)
+    it(`${rule === undefined ? 'permits' : 'refuses'} ${JSON.stringify(source.split('\n')[0])} in ${file}`, () => {
+      const rules = found
+        .filter(({ filename }) => filename === file)
+        .map(({ code }) => /\((.*)\)/.exec(code)?.[1]);
+      expect(rules).to.deep.equal(rule === undefined ? [] : [rule]);
     });
+
+  it('is turned off by no comment', () => {
+    const directive = /(?:\/\/|\/\*)\s*(?:es|ox)lint-disable/;
+    expect(directive.test(['// oxlint', 'disable-line'].join('-'))).to.equal(true);
+    expect(sources.filter(({ source }) => directive.test(source)).map(({ file }) => file)).to.deep.equal([]);
+  });
 });

@@ -1,8 +1,8 @@
-// Lint keeps folders from importing each other. This test does the same for files, also within a folder.
-import { readFileSync, readdirSync } from 'node:fs';
+// import-rules.ts keeps folders from importing each other. This test does the same for files, also within a folder.
+import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { expect } from 'chai';
-import { cyclesIn, importsIn, type ImportGraph } from './import-graph.ts';
+import { cyclesIn, importsIn, sourceFiles, type ImportGraph } from '../import-graph.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -40,11 +40,7 @@ const knownInTypeCycles = [
 ];
 
 function graphOfSources({ withTypes }: { withTypes: boolean }): ImportGraph {
-  const files = ['bench', 'bin', 'lab', 'provisioners', 'reports', 'scenarios'].flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      .filter((path) => /\.[jt]s$/.test(path))
-      .map((path) => posix.join(folder, path)),
-  );
+  const files = sourceFiles(['{bench,bin,lab,provisioners,reports,scenarios}/**/*.[jt]s']);
   const importedBy = (file: string): string[] =>
     importsIn(readFileSync(join(root, file), 'utf8'))
       .filter(({ isTypeOnly }) => withTypes || !isTypeOnly)

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 import { z } from 'zod';
 import { Baseline } from '../../../lab/results/nights/baseline.ts';
 import { RunRecord } from '../../../lab/results/record.ts';
@@ -12,28 +13,33 @@ import { expectGeneratedPage } from '../generated-page.ts';
 const source = (name: string) =>
   readFileSync(new URL(`../../../lab/results/${name}.ts`, import.meta.url), 'utf8');
 
+function declarationsIn(names: string[]): Map<string, ts.VariableDeclaration> {
+  using compiler = new API();
+  return new Map(
+    names
+      .flatMap((name) => [...compiler.createSourceFile(`${name}.ts`, source(name)).sourceFile.statements])
+      .filter(ts.isVariableStatement)
+      .flatMap(({ declarationList }) => [...declarationList.declarations])
+      .map((each) => [each.name.getText(), each]),
+  );
+}
+
 /** The schemas give fields and types. Their source gives the comments. */
-const declarations = new Map(
-  [
-    'record',
-    'events/timeline',
-    'events/fault-effects',
-    'cluster/twin-facts',
-    'advice',
-    'cluster/cluster-facts',
-    'cluster/inspection',
-    'run-summary',
-    'nights/baseline',
-    'tuning',
-    'nights/night',
-    'nights/judgement',
-    '../../reports/night/json',
-  ]
-    .flatMap((name) => [...ts.createSourceFile(name, source(name), ts.ScriptTarget.Latest, true).statements])
-    .filter(ts.isVariableStatement)
-    .flatMap(({ declarationList }) => [...declarationList.declarations])
-    .map((each) => [each.name.getText(), each]),
-);
+const declarations = declarationsIn([
+  'record',
+  'events/timeline',
+  'events/fault-effects',
+  'cluster/twin-facts',
+  'advice',
+  'cluster/cluster-facts',
+  'cluster/inspection',
+  'run-summary',
+  'nights/baseline',
+  'tuning',
+  'nights/night',
+  'nights/judgement',
+  '../../reports/night/json',
+]);
 
 interface Schema {
   type?: string;
@@ -57,7 +63,7 @@ const shapeOf = (node: ts.Node): ts.ObjectLiteralExpression | ts.Identifier | un
   ts.isObjectLiteralExpression(node) ||
   (ts.isIdentifier(node) && declarations.has(node.text) && /^[A-Z]/.test(node.text))
     ? node
-    : ts.forEachChild(node, shapeOf);
+    : node.forEachChild(shapeOf);
 
 /** Returns the fields in the source of a schema, with those that it spreads into itself or extends. */
 function fieldsIn(node: ts.Node | undefined): ts.ObjectLiteralElementLike[] {
@@ -94,7 +100,7 @@ function fieldLines(
 ): string[] {
   const written = fieldsIn(shape);
   return Object.entries(properties).flatMap(([name, schema]) => {
-    const field = written.find((each) => each.name?.getText() === name);
+    const field = written.find((each) => 'name' in each && each.name.getText() === name);
     const [object, inner, comment] = [objectIn(schema), field && shapeOf(field), commentOf(field)];
     const link = inner && ts.isIdentifier(inner) && inner.text;
     if (object && link) named.set(link, object);

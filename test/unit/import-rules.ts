@@ -1,14 +1,12 @@
-import { dirname, relative, resolve } from 'node:path';
-import tseslint from 'typescript-eslint';
-
-const root = import.meta.dirname;
+import { posix } from 'node:path';
+import { importsIn } from '../import-graph.ts';
 
 /**
  * Which folder may import which. A folder may always import itself; a file or folder that is named here has
  * its own rules, and is not part of the folder around it. The command line, the tests and the bench may
  * import everything but each other.
  */
-export const mayImport = {
+export const mayImport: Readonly<Record<string, string>> = {
   // the contracts: what a stack, a scenario, a fault, a check, a writer and a provider are
   'lab/stack.ts':
     'lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack',
@@ -108,132 +106,31 @@ export const mayImport = {
     'lab/store lab/util lab/campaigns/scheduler lab/campaigns/workers',
   reports: 'lab/advice lab/explain lab/own-cluster/audit lab/results lab/results/state lab/software lab/util',
 };
-const importers = ['lab/cli', 'test', 'bench'];
-const places = [...Object.keys(mayImport), ...importers].sort((a, b) => b.length - a.length);
+const places = [...Object.keys(mayImport), 'lab/cli', 'test', 'bench'].sort((a, b) => b.length - a.length);
 
-/** The entry of the table that a path belongs to: the longest one that leads to it. */
-export const placeOf = (path) => places.find((place) => path === place || path.startsWith(`${place}/`));
+/** Returns the entry of the table that a path belongs to: the longest one that leads to it. */
+const placeOf = (path: string): string | undefined =>
+  places.find((place) => path === place || path.startsWith(`${place}/`));
 
-/** Reports an import that the table does not have. */
-const folders = {
-  meta: { type: 'problem', schema: [] },
-  create(context) {
-    const from = placeOf(relative(root, context.filename));
-    const allowed = importers.includes(from) ? Object.keys(mayImport) : (mayImport[from] ?? '').split(' ');
-    if (from === 'test' || from === 'bench') return {};
-    return {
-      ImportDeclaration(node) {
-        if (!node.source.value.startsWith('.')) return;
-        const to = placeOf(relative(root, resolve(dirname(context.filename), node.source.value)));
-        if (to !== from && !allowed.includes(to))
-          context.report({
-            node,
-            message: `${from ?? 'this file'} may not import ${to ?? 'that'} (see mayImport in eslint.config.js)`,
-          });
-      },
-    };
-  },
-};
+function isAllowed(from: string | undefined, to: string | undefined): boolean {
+  if (from === 'test' || from === 'bench') return true;
+  if (from === undefined || to === undefined) return false;
+  if (from === to) return true;
+  const allowed = from === 'lab/cli' ? Object.keys(mayImport) : (mayImport[from] ?? '').split(' ');
+  return allowed.includes(to);
+}
 
-const onlySsh = { regex: '^ssh2($|/)', message: 'only lab/machines/ssh.ts speaks to ssh2' };
-const nodeProcess = {
-  regex: '^(node:)?process$',
-  message: 'use the global process, whose argv and exit code belong to the command line',
-};
-
-const commandLineOnly = ['argv', 'exit', 'exitCode', 'stdout', 'stderr', 'stdin'].map((property) => ({
-  object: 'process',
-  property,
-  message: 'only lab/cli reads arguments, prints and sets the exit code',
-}));
-
-const houseSyntax = [
-  { selector: 'ExportDefaultDeclaration', message: 'export it by its name' },
-  { selector: 'ExportAllDeclaration', message: 'no barrels: import from the file that defines it' },
-  { selector: 'ExportNamedDeclaration[source]', message: 'no barrels: import from the file that defines it' },
-];
-const noDynamicImport = {
-  selector: 'ImportExpression',
-  message: 'import() slips past the import rules; only the command line loads code when it is needed',
-};
-
-export default tseslint.config(
-  { ignores: ['node_modules/', 'dist/', '.lab/', 'lab-results/', 'coverage/'] },
-  {
-    files: ['**/*.ts'],
-    extends: [tseslint.configs.strictTypeChecked, tseslint.configs.stylistic],
-    languageOptions: {
-      parserOptions: { project: './tsconfig.json', tsconfigRootDir: import.meta.dirname },
-    },
-    linterOptions: { noInlineConfig: true, reportUnusedDisableDirectives: 'error' },
-    rules: {
-      '@typescript-eslint/consistent-type-imports': 'error',
-      '@typescript-eslint/dot-notation': 'off',
-      '@typescript-eslint/no-unnecessary-condition': ['error', { allowConstantLoopConditions: true }],
-      '@typescript-eslint/no-unused-vars': [
-        'error',
-        { argsIgnorePattern: '^_', ignoreUsingDeclarations: true, ignoreRestSiblings: true },
-      ],
-      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
-      // There are no enums here (tsconfig: erasableSyntaxOnly), and the rule asks the type of every value.
-      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
-      // An annotation states a contract, also where the type could be inferred.
-      '@typescript-eslint/no-unnecessary-type-annotations': 'off',
-      // These two refuse documented uses: zod's `return z.NEVER`, and `once(process, …)`.
-      '@typescript-eslint/no-unsafe-never': 'off',
-      '@typescript-eslint/no-unsafe-class-instance-assignment': 'off',
-      eqeqeq: 'error',
-      'no-console': 'error',
-      'no-restricted-syntax': ['error', ...houseSyntax],
-    },
-  },
-  {
-    files: ['{lab,provisioners,scenarios,reports}/**/*.ts', '*.ts'],
-    rules: {
-      'max-lines': ['error', { max: 300, skipBlankLines: true, skipComments: true }],
-      'no-restricted-syntax': ['error', ...houseSyntax, noDynamicImport],
-      'no-restricted-properties': ['error', ...commandLineOnly],
-    },
-  },
-  {
-    files: ['**/*.ts'],
-    plugins: { house: { rules: { folders } } },
-    rules: {
-      'house/folders': 'error',
-      'no-restricted-imports': ['error', { patterns: [nodeProcess, onlySsh] }],
-    },
-  },
-  {
-    files: ['lab/machines/ssh.ts', 'test/**/*.ts'],
-    rules: { 'no-restricted-imports': ['error', { patterns: [nodeProcess] }] },
-  },
-  {
-    files: ['lab/cli/**/*.ts'],
-    rules: {
-      'no-console': 'off',
-      'no-restricted-properties': 'off',
-      'no-restricted-syntax': ['error', ...houseSyntax],
-    },
-  },
-  {
-    files: ['index.ts'],
-    rules: { 'no-restricted-syntax': 'off' },
-  },
-  {
-    // Entry points of detached processes have arguments and an exit code of their own.
-    files: ['lab/**/main.ts'],
-    rules: { 'no-restricted-properties': 'off' },
-  },
-  {
-    files: ['bench/**/*.ts'],
-    rules: { 'no-console': 'off' },
-  },
-  {
-    files: ['test/**/*.ts'],
-    rules: { '@typescript-eslint/no-unused-expressions': 'off' },
-  },
-  {
-    files: ['**/*.js'],
-    rules: { eqeqeq: 'error', 'no-unused-vars': 'error', 'no-undef': 'off' },
-  },
-);
+/** Returns the rules about imports that a source file breaks. Its path starts at the root of the project. */
+export function brokenImportRules(file: string, source: string): string[] {
+  const from = placeOf(file);
+  const broken = importsIn(source)
+    .map(({ path }) => posix.join(posix.dirname(file), path))
+    .filter((imported) => !isAllowed(from, placeOf(imported)))
+    .map((imported) => `${file} may not import ${imported} (see mayImport)`);
+  if (file !== 'index.ts' && /^export (?:type )?(?:\*|\{[^}]*\} from )/m.test(source))
+    broken.push(`${file} is a barrel; import from the file that defines a name`);
+  const mayLoadLate = from === 'lab/cli' || from === 'test' || from === 'bench';
+  if (!mayLoadLate && /\bimport\(/.test(source))
+    broken.push(`${file} calls import(), which slips past these rules; only the command line may`);
+  return broken;
+}

@@ -1,3 +1,12 @@
+import { globSync } from 'node:fs';
+import { dirname } from 'node:path';
+
+const root = dirname(import.meta.dirname);
+
+/** Returns the project's files that match these patterns, by their path from its root. */
+export const sourceFiles = (patterns: string[]): string[] =>
+  globSync(patterns, { cwd: root }).map((path) => path.replaceAll('\\', '/'));
+
 /** The files that each file imports. */
 export type ImportGraph = ReadonlyMap<string, readonly string[]>;
 

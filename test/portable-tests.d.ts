@@ -1,0 +1,2 @@
+export const mochaProgram: string;
+export function unitTestFiles(): { files: string[]; leftOut: string[] };
