@@ -11,7 +11,6 @@ import type { ClusterFacts } from './results/cluster/cluster-facts.ts';
 import type { Topology } from './machines/topology.ts';
 import type { Script, TwinFacts } from './results/cluster/twin-facts.ts';
 import type { StoredAdvice } from './results/advice.ts';
-import type { PauseLimit } from './software/pause-limit.ts';
 
 export type Settings = Readonly<Record<string, SettingValue>>;
 
@@ -121,6 +120,13 @@ export interface Service {
   network: string;
   tcpPort: number;
   path: string;
+}
+
+/** A timer that ends a server's service if the server pauses for longer than `ms`. */
+export interface PauseLimit {
+  ms: number;
+  /** Set if a tuning does not change this timer: a sentence that says so. */
+  obstacle?: string;
 }
 
 /** What a run needs to know about the cluster manager. */

@@ -1,13 +1,6 @@
 // How long a server may pause. All limits hold for the worst kind of pause, in which the server's clock continues
 // and its packets are lost, and whenever it begins. A slightly longer one may pass by luck.
 
-/** A timer that ends a server's service if the server pauses for longer than `ms`. */
-export interface PauseLimit {
-  ms: number;
-  /** Set if a tuning does not change this timer: a sentence that says so. */
-  obstacle?: string;
-}
-
 /** A server that wakes from a pause needs this long until its programs have caught up. */
 export const wakingMs = 200;
 

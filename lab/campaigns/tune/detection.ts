@@ -3,8 +3,9 @@ import type { LabSpec } from '../../run/cluster/spec.ts';
 import { tokenValues } from '../../software/corosync/advice.ts';
 import { deadtimeValues } from '../../software/heartbeat/advice.ts';
 import { advertValues } from '../../software/keepalived/advice.ts';
-import { pauseBetweenHeartbeatsMs, pauseSecondsOf, type PauseLimit } from '../../software/pause-limit.ts';
+import { pauseBetweenHeartbeatsMs, pauseSecondsOf } from '../../software/pause-limit.ts';
 import type { DetectionValues } from '../../software/shorter-detection.ts';
+import type { PauseLimit } from '../../stack.ts';
 import { withAssignments } from '../../stack/settings.ts';
 import type { Change, DetectionRules } from './subject.ts';
 

@@ -1,5 +1,5 @@
-import type { Settings } from '../../stack.ts';
-import { wakingMs, type PauseLimit } from '../pause-limit.ts';
+import type { PauseLimit, Settings } from '../../stack.ts';
+import { wakingMs } from '../pause-limit.ts';
 
 /** SBD feeds the watchdog once a second (sbd(8), loop timeout). */
 const loopMs = 1000;

@@ -1,7 +1,6 @@
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { secondsOf } from '../../../lab/own-cluster/source.ts';
-import type { PauseLimit } from '../../../lab/software/pause-limit.ts';
-import type { Settings } from '../../../lab/stack.ts';
+import type { PauseLimit, Settings } from '../../../lab/stack.ts';
 import type { Layout } from '../layout.ts';
 
 /** The time that a monitor may need for its own work. */
