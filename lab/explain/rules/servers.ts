@@ -211,7 +211,8 @@ const ownEnds = {
 
 function fencingClaim(event: TimelineEvent, server: string, stall: Stall): Claim {
   const alarm = falseAlarmBefore(stall, event);
-  const why = alarm ? `, which it declared dead during a pause of ${inSeconds(alarm.pauseMs)}` : '';
+  const when = alarm?.isAfterPause === true ? 'after' : 'during';
+  const why = alarm ? `, which it declared dead ${when} a pause of ${inSeconds(alarm.pauseMs)}` : '';
   return stoppedBy(event, { strength: 'seen', because: `${event.node} fences ${server}${why}`, server });
 }
 

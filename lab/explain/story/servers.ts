@@ -82,8 +82,9 @@ const peerDead: Describer = ({ node, subject, atMs, source }, run) => {
     return { text: `${subject} has left the cluster`, category: 'detail' };
   const setting = settingOf(run, ['deadtime', 'token']);
   const fencing = after(run, atMs, { kind: 'fenced', node, subject });
-  if (fencing !== undefined && falseAlarmBefore(run, fencing)?.declared.atMs === atMs) {
-    const text = `${node} declares ${subject} dead, although ${subject} is only paused`;
+  const alarm = fencing && falseAlarmBefore(run, fencing);
+  if (fencing !== undefined && alarm?.declared.atMs === atMs) {
+    const text = `${node} declares ${subject} dead, although ${subject} ${alarm.isAfterPause ? 'was' : 'is'} only paused`;
     return { text, category: 'step', setting, isNeeded: true, leadsTo: fencing };
   }
   // A server that was down while the timer ran is rightly declared dead, even if it has booted since.

@@ -19,6 +19,7 @@ function runWith(events: TimelineEvent[]) {
   const stalls = exampleRecord().windows[0]?.stalls.map((each) => ({ ...each, startMs: 1150 })) ?? [];
   return {
     ...run,
+    cluster: { ...run.cluster, detectionMs: 3300 },
     clients: run.clients.map((client) => ({ ...client, samples })),
     windows: run.windows.map((window) => ({ ...window, startMs: 0, stalls })),
   };
@@ -43,14 +44,20 @@ describe('the fencing of a server that has woken from a pause', () => {
     expect(remediesOf(runWith(falseAlarm))[0]?.change).to.contain('lab tune with --ride-out 4 ');
   });
 
+  it('is traced to the pause if the timer expired before the woken server was heard', () => {
+    const lateAlarm = [paused, ...wakes.map((each) => ({ ...each, atMs: 3100 })), declared];
+    expect(because([...lateAlarm, fenced])).to.contain('which it declared dead after a pause of 2.1 s');
+    expect(remediesOf(runWith(lateAlarm))[0]?.change).to.contain('lab tune with --ride-out 2 ');
+  });
+
   const otherReasons = {
-    'it was declared dead only after the pause': [paused, ...wakes, { ...declared, atMs: 8000 }, fenced],
+    'its timer began only after the pause': [paused, ...wakes, { ...declared, atMs: 8000 }, fenced],
     'it is still paused': [paused, declared, fenced],
     'another fault came in between': [...falseAlarm, event(7, 'nfs02', 'fault-injected', 'partition')],
     'the alarm had its own fencing': [...falseAlarm, event(6, 'nfs02', 'fence-confirmed', 'nfs01')],
   };
   for (const [reason, events] of Object.entries(otherReasons))
     it(`is not blamed on the pause if ${reason}`, () => {
-      expect(because(events)).not.to.contain('during a pause');
+      expect(because(events)).not.to.contain(' a pause of');
     });
 });
