@@ -33,6 +33,8 @@ function editFirst(what: string, edits: readonly string[], sources: readonly Sou
   return `First edit ${what} on every server: ${edits.join('; ')}.${warning}`;
 }
 
+const notTried = 'lab has not tried these commands on a running cluster.';
+
 const pairsOf = (edits: readonly { name: string; value: string }[]): string[] =>
   edits.map(({ name, value }) => `${name} ${value}`);
 
@@ -48,7 +50,7 @@ function corosyncCommands(configuration: Configuration, all: readonly Edit[]): C
         on: 'every server',
         command: 'systemctl stop pacemaker corosync',
         restarts: 'the whole cluster',
-        why: `${why} The servers must not count votes differently, so stop all of them, the active one last.`,
+        why: `${why} The servers must not count votes differently, so stop all of them, the active one last. ${notTried}`,
       },
       { on: 'every server', command: 'systemctl start corosync pacemaker', restarts: null },
       ...corosyncCheck(configuration, edits),
@@ -57,7 +59,7 @@ function corosyncCommands(configuration: Configuration, all: readonly Edit[]): C
     on: 'every server',
     command: 'systemctl restart corosync-qdevice',
     restarts: 'only corosync-qdevice',
-    why: 'Do this on one server at a time, while all servers are up.',
+    why: `Do this on one server at a time, while all servers are up. ${notTried}`,
   };
   return [
     { on: 'one server', command: reloadCommand, restarts: null, why: `${why} ${whyTwoReloads}` },
@@ -90,7 +92,7 @@ function heartbeatCommands(configuration: Configuration, all: readonly Edit[]): 
         on: 'every server',
         command: 'service heartbeat stop',
         restarts: 'the whole service',
-        why: `${why} The old and the new files do not work together, so stop both servers, the standby first.`,
+        why: `${why} The old and the new files do not work together, so stop both servers, the standby first. ${notTried}`,
       },
       { on: 'every server', command: 'service heartbeat start', restarts: null },
     ];
@@ -99,7 +101,7 @@ function heartbeatCommands(configuration: Configuration, all: readonly Edit[]): 
       on: 'one server',
       command: 'service heartbeat restart',
       restarts: 'only heartbeat',
-      why: `${why} Then run this on the standby.`,
+      why: `${why} Then run this on the standby. ${notTried}`,
     },
     {
       on: 'one server',
