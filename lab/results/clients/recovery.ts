@@ -6,8 +6,12 @@ import type { Sample, Samples } from './stall.ts';
 
 /** An acknowledgement that is this late is an interruption, even if nothing fails. */
 const lateMs = 1000;
-/** If operations fail, a client that works for less than this between two interruptions has not recovered. */
+/** A failed operation and a late one are one stall if the client works for less than this in between. */
 const steadyMs = (intervalMs: number): number => Math.max(3000, 3 * intervalMs);
+/** An interruption is an outage if an operation fails, or is this late. */
+const outageMs = 2000;
+/** A client that works for less than this between two outages has not recovered. */
+const recoveredMs = (intervalMs: number): number => Math.max(10_000, 3 * intervalMs);
 /**
  * Two stalls may be a failover and a failback. Three with failed operations, each within this time of the one
  * before, are a service that flaps.
@@ -18,6 +22,7 @@ export const flappingMs = (intervalMs: number): number => Math.max(20_000, 10 * 
 export interface Trouble extends Period {
   interruptions: number;
   hasFailures: boolean;
+  isOutage: boolean;
   isFlapping: boolean;
   /** The longest time for which the client worked in between. */
   longestPauseMs: number;
@@ -51,11 +56,18 @@ export function noteOperation(recovery: Recovery, { startMs, endMs, error }: Sam
   }
   if (acknowledgedMs === undefined) return;
   const hadFailed = latestMs > acknowledgedMs;
-  const isLate = endMs - acknowledgedMs - intervalMs - fastestMs >= lateMs;
+  const delayMs = endMs - acknowledgedMs - intervalMs - fastestMs;
   if (hadFailed && last !== undefined) last.endMs = endMs;
-  else if (hasFailures || isLate) {
-    const period = { startMs: acknowledgedMs, endMs };
-    troubles.push({ ...period, interruptions: 1, hasFailures, isFlapping: false, longestPauseMs: 0 });
+  else if (hasFailures || delayMs >= lateMs) {
+    troubles.push({
+      startMs: acknowledgedMs,
+      endMs,
+      interruptions: 1,
+      hasFailures,
+      isOutage: hasFailures || delayMs >= outageMs,
+      isFlapping: false,
+      longestPauseMs: 0,
+    });
     joinLatest(recovery);
   }
 }
@@ -65,7 +77,11 @@ function joinLatest({ troubles, intervalMs }: Recovery): void {
   const latest = troubles.at(-1);
   if (previous === undefined || latest === undefined) return;
   const shortestPauseMs = previous.hasFailures || latest.hasFailures ? steadyMs(intervalMs) : lateMs;
-  if (latest.startMs - previous.endMs < shortestPauseMs) joinFrom(previous, troubles);
+  const previousOutage = troubles.findLast((each) => each.isOutage && each !== latest);
+  const sinceOutageMs = latest.startMs - (previousOutage?.endMs ?? -Infinity);
+  if (previousOutage !== undefined && latest.isOutage && sinceOutageMs < recoveredMs(intervalMs))
+    joinFrom(previousOutage, troubles);
+  else if (latest.startMs - previous.endMs < shortestPauseMs) joinFrom(previous, troubles);
   const series = latestSeries(troubles, intervalMs);
   const [first] = series;
   if (first !== undefined && (series.length >= 3 || first.isFlapping)) {
@@ -80,6 +96,7 @@ function joinFrom(first: Trouble, troubles: Trouble[]): void {
     first.longestPauseMs = Math.max(first.longestPauseMs, next.longestPauseMs, next.startMs - first.endMs);
     first.interruptions += next.interruptions;
     first.hasFailures ||= next.hasFailures;
+    first.isOutage ||= next.isOutage;
     first.endMs = next.endMs;
   }
 }
@@ -116,7 +133,9 @@ export function hasRecovered({ troubles, latestMs, intervalMs }: Recovery): bool
   if (last === undefined) return true;
   const previous = latestSeries(troubles, intervalMs).at(-2);
   const pauseMs = Math.max(last.longestPauseMs, previous === undefined ? 0 : last.startMs - previous.endMs);
-  return latestMs - last.endMs >= proofMs(pauseMs, intervalMs) + marginMs;
+  const outageEndMs = troubles.findLast(({ isOutage }) => isOutage)?.endMs ?? -Infinity;
+  const provenMs = Math.max(last.endMs + proofMs(pauseMs, intervalMs), outageEndMs + recoveredMs(intervalMs));
+  return latestMs >= provenMs + marginMs;
 }
 
 /**

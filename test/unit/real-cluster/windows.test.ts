@@ -6,16 +6,19 @@ import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import type { SeenTakeover } from '../../../lab/results/measurement.ts';
 import { holderCautions } from '../../../lab/real-cluster/record/cautions.ts';
 
-/** A client that writes every 100 ms for 100 s, except during these outages (in seconds). */
-function writer(client: string, ...outages: [number, number][]): WriterData {
-  const samples = Array.from({ length: 1000 }, (_, n) => 100 * n)
+/** A client that writes every 100 ms for some time, except during these outages (in seconds). */
+function writerFor(seconds: number, client: string, outages: [number, number][]): WriterData {
+  const samples = Array.from({ length: 10 * seconds }, (_, n) => 100 * n)
     .filter((ms) => outages.every(([from, to]) => ms < 1000 * from || ms >= 1000 * to))
     .map((ms) => ({ dueMs: ms, startMs: ms, endMs: ms, error: null }));
   return { client, intervalMs: 100, samples, ledger: [], path: '' };
 }
 
-function windows(data: WriterData[], takeovers: SeenTakeover[] = []) {
-  return windowsOf(data, measuredPeriod(data, 2000, 100_400), takeovers, undefined).map(
+const writer = (client: string, ...outages: [number, number][]): WriterData =>
+  writerFor(100, client, outages);
+
+function windows(data: WriterData[], takeovers: SeenTakeover[] = [], stoppedMs = 100_400) {
+  return windowsOf(data, measuredPeriod(data, 2000, stoppedMs), takeovers, undefined).map(
     ({ name, stalls }) => [name, ...stalls.map(({ seconds, open }) => (open ? `> ${seconds}` : seconds))],
   );
 }
@@ -49,8 +52,8 @@ describe('the windows of a measurement', () => {
   });
 
   it('keep the longest outages apart, however many there are', () => {
-    const outages = Array.from({ length: 9 }, (_, n): [number, number] => [10 * n + 5, 10 * n + 11 + n / 10]);
-    expect(windows([writer('a', ...outages)]).map(([, seconds]) => seconds)).to.deep.equal([
+    const outages = Array.from({ length: 9 }, (_, n): [number, number] => [20 * n + 5, 20 * n + 11 + n / 10]);
+    expect(windows([writerFor(200, 'a', outages)], [], 200_400).map(([, seconds]) => seconds)).to.deep.equal([
       6.3, 6.4, 6.5, 6.6, 6.7, 6.8,
     ]);
   });

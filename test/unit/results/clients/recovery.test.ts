@@ -40,12 +40,22 @@ describe('the recovery of a client of a real cluster', () => {
   const cases: [string, Sample[], (number | string)[], string][] = [
     ['a clean failover', operations(during([10, 14])), [4], 'pass'],
     ['a failover just before the end', operations(during([95, 99])), [4], 'pass'],
-    ['a failover and a failback', operations(during([10, 14], [20, 23])), [4, 3], 'pass'],
+    ['a failover and a failback', operations(during([10, 14], [24.1, 27])), [4, 2.9], 'pass'],
+    ['two outages with 3 s between them', operations(during([10, 14], [17.1, 21])), [11], 'fail'],
+    ['two outages with 9 s between them', operations(during([10, 14], [23, 26])), [16], 'fail'],
+    ['two hangs with 3 s between them', operations(never, during([10, 14], [17, 21])), [11], 'fail'],
+    ['an outage and a hang', operations(during([10, 14]), during([19, 23])), [13], 'fail'],
+    [
+      'two outages around a slow write',
+      operations(during([10, 14], [23, 26]), during([18, 19.2])),
+      [16],
+      'fail',
+    ],
     ['three outages far apart', operations(during([10, 14], [40, 43], [70, 72])), [4, 3, 2], 'pass'],
     [
       'a slow write between two outages',
-      operations(during([10, 14], [30, 33]), during([20, 22])),
-      [4, 2, 3],
+      operations(during([10, 14], [30, 33]), during([20, 21.5])),
+      [4, 1.5, 3],
       'pass',
     ],
     ['two outages with a brief success', operations(during([10, 14], [16, 20])), [10], 'fail'],
@@ -106,7 +116,7 @@ describe('the recovery of a client of a real cluster', () => {
       });
       return ((unconfirmed.at(-1)?.endMs ?? 0) + 100) / 1000;
     };
-    expect(confirmedAfterSeconds(during([10, 14]))).to.equal(17.5);
+    expect(confirmedAfterSeconds(during([10, 14]))).to.equal(24.5);
     expect(confirmedAfterSeconds(during([10, 14], [20.1, 23]))).to.equal(35.5);
   });
 
@@ -122,7 +132,8 @@ describe('the recovery of a client of a real cluster', () => {
         stoppedMs: 100_000,
       };
       const options = { mayFail: true, problems: [], extraFacts: [] };
-      return judgeCalls('your client', [own], recordOf(operations(never)), options).verdict;
+      const record = { ...recordOf(operations(never)), applications: [own] };
+      return judgeCalls('your client', [own], record, options).verdict;
     };
     const patterns = [
       during([10, 14]),
