@@ -1,24 +1,25 @@
 import type { Check } from '../check.ts';
 import { gapsOfRun } from '../results/clients/stalls-outside-windows.ts';
+import { confirmedTakeovers, sameServerClause } from '../results/clients/who-answered.ts';
 import type { RunRecord } from '../results/record.ts';
 
-/** The statuses with which a shell says that it could not run a program. */
-const notRun = [126, 127];
-
-/** A measurement in which nothing happened must not pass for a failover that went well. */
+/** A measurement without a failover must not pass for a failover that went well. */
 export const failoverSeen: Check = {
   name: 'failover-seen',
   judge(record) {
-    const { takeovers: [takeover] = [], command } = record.measurement ?? {};
+    const [takeover] = confirmedTakeovers(record);
     if (takeover !== undefined) return { verdict: 'pass', message: `${takeover.to} took over` };
-    const consequence = 'so lab cannot know whether a failover happened';
-    if (notRun.includes(command?.status ?? 0))
-      return { verdict: 'unknown', message: `your command could not be run, ${consequence}` };
-    if (hasFailures(record) || gapsOfRun(record).length > 0)
-      return { verdict: 'pass', message: 'the clients were interrupted' };
+    const gaps = gapsOfRun(record);
+    // If the outage has not ended, no server has answered after it.
+    const sameServer = gaps.some(({ open }) => open) ? undefined : sameServerClause(record);
+    if (sameServer !== undefined)
+      return { verdict: 'unknown', message: `no failover was tested: ${sameServer}` };
+    if (hasFailures(record) || gaps.length > 0)
+      return { verdict: 'pass', message: 'the clients were interrupted, but no takeover was confirmed' };
     return {
       verdict: 'unknown',
-      message: `no client was interrupted and no takeover was seen, ${consequence}`,
+      message:
+        'no client was interrupted and no takeover was seen, so lab cannot know whether a failover happened',
     };
   },
 };

@@ -1,5 +1,5 @@
 import type { Check } from '../check.ts';
-import { hasLostFirstWrite, hasLostLastWrite, lostTimeOf } from '../results/clients/objectives.ts';
+import { hasDamage, hasLostFirstWrite, hasLostLastWrite, lostTimeOf } from '../results/clients/objectives.ts';
 import { shortSeconds, sum } from '../results/figures.ts';
 import { lossOf, type ClientResult } from '../results/record.ts';
 import { counted } from '../util/text/counted.ts';
@@ -13,9 +13,7 @@ export const lossWithinRpo: Check = {
     const { rpoSeconds = 0 } = measurement ?? {};
     const lost = lostTimeOf(record);
     const writes = sum(clients.map(lossOf));
-    // No objective allows damaged data.
-    if (lost === undefined || writes === 0 || clients.some(({ damaged }) => (damaged ?? 0) > 0))
-      return noAcknowledgedWriteLost.judge(record);
+    if (lost === undefined || writes === 0 || hasDamage(record)) return noAcknowledgedWriteLost.judge(record);
     const length = `${lost.isLowerBound ? 'at least ' : ''}${shortSeconds(lost.seconds)}`;
     const found = `the loss of ${counted(writes, 'acknowledged write')} covers ${length}`;
     if (lost.seconds > rpoSeconds)

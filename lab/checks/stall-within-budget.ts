@@ -1,7 +1,7 @@
 import { combineJudgements, type Check, type Judgement } from '../check.ts';
-import type { RunRecord, Window } from '../results/record.ts';
+import { drillStallsOf } from '../results/clients/drill-stalls.ts';
+import { maxStallIn, type RunRecord, type Window } from '../results/record.ts';
 import {
-  gapsOfRun,
   limitOutsideWindows,
   stallsOutside,
   type OutsideStall,
@@ -16,6 +16,7 @@ export const stallWithinBudget: Check = {
   name: 'stall-within-budget',
   judge(record) {
     if (record.windows.length === 0) return { verdict: 'unknown', message: 'no stall was measured' };
+    if (record.measurement !== undefined) return judgeRecoveryTime(record);
     const outside = stallsOutside(record);
     const judgements = record.windows.flatMap((window) => judgeWindow(window, record, outside));
     const strayStall = outside.find((stall) => stall.window === null);
@@ -32,17 +33,27 @@ function judgeOutside(stall: OutsideStall, record: RunRecord): Judgement {
   };
 }
 
-/** Before version 15, the windows of a measurement had only the parts of a stall with brief successes. */
-function onAndOffStalls({ startMs, endMs, stallSeconds }: Window, record: RunRecord): Window['stalls'] {
-  if (record.measurement === undefined) return [];
-  return gapsOfRun(record).filter(
-    (gap) => !gap.open && gap.endMs > startMs && gap.endMs <= endMs && gap.seconds > (stallSeconds ?? 0),
-  );
+/** A measurement of a real cluster has one limit, and one figure for it: the recovery time. */
+function judgeRecoveryTime(record: RunRecord): Judgement {
+  const stalls = drillStallsOf(record);
+  const limit = maxStallIn(record) ?? Infinity;
+  const longest = highest(stalls, (stall) => stall.seconds);
+  if (longest === undefined) return { verdict: 'unknown', message: 'no stall was measured' };
+  const failing = longest.seconds > limit ? longest : stalls.find(({ open }) => open);
+  if (failing === undefined) {
+    const message = `the longest stall was ${seconds(longest.seconds)} (${longest.client}), within the RTO of ${seconds(limit)}`;
+    return { verdict: 'pass', message };
+  }
+  const { client, seconds: length, open, startMs = 0, endMs = 0 } = failing;
+  const what = open
+    ? `was still blocked at the end, after ${seconds(length)}`
+    : `stalled for ${seconds(length)}`;
+  const excess = length > limit ? `, ${seconds(length - limit)} over the RTO of ${seconds(limit)}` : '';
+  return { verdict: 'fail', message: `${client} ${what}${excess}${becauseIn(record, startMs, endMs)}` };
 }
 
 function judgeWindow(window: Window, record: RunRecord, outside: readonly OutsideStall[]): Judgement[] {
-  const { name, budget, without: excludedClient } = window;
-  const stalls = [...window.stalls, ...onAndOffStalls(window, record)];
+  const { name, budget, stalls, without: excludedClient } = window;
   const budgetText = ({ budget: own = budget }: Window['stalls'][number]): string =>
     `the budget of ${seconds(own.seconds)}`;
   const silent = record.clients

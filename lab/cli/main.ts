@@ -120,16 +120,16 @@ function stackTraceOf(error: unknown): string {
 /** The first Ctrl-C makes lab heal its faults and clean up; the second exits at once. */
 function listenForInterrupts(): Required<Pick<CliContext, 'signal' | 'onNextInterrupt'>> {
   const controller = new AbortController();
-  let ownHandler: (() => void) | undefined;
+  let ownHandler: ((signal: NodeJS.Signals) => void) | undefined;
   const interrupt = (): void => {
     if (controller.signal.aborted) process.exit(exitCode.interrupted);
     process.stderr.write('\ninterrupted: healing faults and cleaning up (Ctrl-C again exits at once)\n');
     controller.abort(new InterruptedError());
   };
-  const onSignal = (): void => {
+  const onSignal = (signal: NodeJS.Signals): void => {
     const handler = ownHandler ?? interrupt;
     ownHandler = undefined;
-    handler();
+    handler(signal);
   };
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, onSignal);
   return { signal: controller.signal, onNextInterrupt: (handler) => (ownHandler = handler) };

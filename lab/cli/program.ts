@@ -62,10 +62,10 @@ export interface CliContext {
   /** The words of the command line. The parser does not tell where `--` was. */
   argv?: readonly string[];
   /**
-   * Lets a command handle the next Ctrl-C itself. `signal` then does not fire, and the exit code is the
+   * Lets a command handle the next Ctrl-C, SIGTERM or SIGHUP itself. `signal` then does not fire, and the exit code is the
    * command's.
    */
-  onNextInterrupt?(handler: () => void): void;
+  onNextInterrupt?(handler: (signal: NodeJS.Signals) => void): void;
   /** Sets the exit code of the process; without a call it is 0. */
   exitWith(code: number): void;
 }

@@ -27,6 +27,7 @@ import { readServerFacts, type ServerFacts } from './servers/server-facts.ts';
 import { serverMachine } from './servers/server-machine.ts';
 import { serverWatch, type ServerWatch } from './servers/watch-servers.ts';
 import { watchUntilEnd, type Watch } from './watch-clients.ts';
+import { signalThatCutShort } from './when-to-end.ts';
 
 /** The machines of a measurement, once lab has shown that it can use them. */
 interface Prepared extends Pick<Running, 'readers'> {
@@ -56,9 +57,7 @@ export async function measureCluster(
   let clientOutput: ClientOutput | undefined;
   let seen: Omit<Observations, 'leftovers' | 'command' | 'clientOutputFile'>;
   try {
-    const prepared = await progress.step('check the machines', () =>
-      prepare(request, visits, operator.abandon),
-    );
+    const prepared = await progress.step('check the machines', () => prepare(request, visits, operator));
     const measured = { clients: prepared.clients, servers: request.servers };
     await folders.prepareResults(measured);
     const commandFolder = request.command.length > 0 ? await folders.makePrivate(measured) : undefined;
@@ -87,7 +86,8 @@ export async function measureCluster(
  * Reaches every machine before it creates anything.
  * @param visits gets each client as soon as lab is on it
  */
-async function prepare(request: MeasureRequest, visits: Visit[], signal: AbortSignal): Promise<Prepared> {
+async function prepare(request: MeasureRequest, visits: Visit[], operator: Operator): Promise<Prepared> {
+  const signal = operator.abandon;
   const { access, targets, servers, offlineSeconds } = request;
   const serverFacts = await awaitAll(
     servers.map((server) => readServerFacts(server, serverMachine(access, server), signal)),
@@ -99,7 +99,10 @@ async function prepare(request: MeasureRequest, visits: Visit[], signal: AbortSi
       return visit;
     }),
   );
-  const clients = await awaitAll(inOrder.map((visit) => visit.prepare(signal)));
+  const announce = (text: string): void => {
+    operator.warn(text);
+  };
+  const clients = await awaitAll(inOrder.map((visit) => visit.prepare(signal, announce)));
   return { clients, readers: await findReaders(clients.filter(isWriting), signal), serverFacts };
 }
 
@@ -177,7 +180,7 @@ async function measure(
   running: Running,
   operator: Operator,
   { command, end }: Pick<Watch, 'command' | 'end'>,
-): Promise<Conclusion & Pick<Observations, 'endedBy'>> {
+): Promise<Conclusion & Pick<Observations, 'endedBy' | 'cutShortBy'>> {
   const { journal, writers, callers, servers } = running;
   const inspecting = new AbortController();
   servers.inspectOutages(
@@ -193,9 +196,12 @@ async function measure(
     operator,
     end,
   });
+  const hasMoreToCome =
+    request.forMs !== undefined || (command !== undefined && command.endedMs === undefined);
   const skip = operator.conclude();
   skip.addEventListener('abort', () => {
     inspecting.abort();
   });
-  return { endedBy, ...(await conclude(request, running, operator.progress, skip)) };
+  const conclusion = await conclude(request, running, operator.progress, skip);
+  return { endedBy, cutShortBy: signalThatCutShort(operator.signals, hasMoreToCome), ...conclusion };
 }

@@ -60,4 +60,6 @@ export interface Operator {
    * Called when the measurement is over. The result fires if the operator does not want to wait for the rest.
    */
   conclude(): AbortSignal;
+  /** The signals that lab has got since the measurement began, each with what it has ended. */
+  signals: readonly { name: NodeJS.Signals; ended: 'measurement' | 'checks' }[];
 }

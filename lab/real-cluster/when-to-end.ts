@@ -1,4 +1,5 @@
 import type { EndReason } from '../results/measurement.ts';
+import type { Operator } from './request.ts';
 
 /** What decides whether a measurement ends by itself. Times are on the clock of the run. */
 export interface Situation {
@@ -51,4 +52,14 @@ function quietUntilMs(situation: Situation, commandEndedMs: number | undefined):
   const hadOutage = lastTroubleMs !== undefined;
   if (commandEndedMs !== undefined) return lastMs + (hadOutage ? quietMs.afterOutage : quietMs.withoutOutage);
   return lastMs + (hadOutage ? quietMs.whileCommandRuns : quietMs.whileCommandHasNoEffect);
+}
+
+/**
+ * Ctrl-C is a regular end of an open-ended measurement. No other signal is, and CI systems cancel a job with
+ * SIGINT, too.
+ * @param hasMoreToCome true if the measurement had a length, or its command was still running
+ */
+export function signalThatCutShort(signals: Operator['signals'], hasMoreToCome: boolean): string | undefined {
+  return signals.find(({ name, ended }) => name !== 'SIGINT' || (ended === 'measurement' && hasMoreToCome))
+    ?.name;
 }

@@ -7,9 +7,9 @@ export const measurementScenario = 'measurement';
 export const noLimitTerm = 'no limit';
 
 /**
- * `enter` and `interrupt`: the user pressed Enter or Ctrl-C. `time`: its time was up. `quiet`: nothing
- * happened any more after the command. `blocked`: the clients did not come back. `lost`: lab lost all
- * clients.
+ * `enter` and `interrupt`: the user pressed Enter, or lab got a signal such as Ctrl-C. `time`: its time was
+ * up. `quiet`: nothing happened any more after the command. `blocked`: the clients did not come back. `lost`:
+ * lab lost all clients.
  */
 export const EndReason = z.enum(['enter', 'interrupt', 'time', 'quiet', 'blocked', 'lost']);
 export type EndReason = z.infer<typeof EndReason>;
@@ -32,15 +32,58 @@ export const FaultCommand = z.strictObject({
 });
 export type FaultCommand = z.infer<typeof FaultCommand>;
 
+/**
+ * What a database server is. `replica`: it accepts writes, but replicates from another server.
+ * `stopped-replica`: the same, but its replication is stopped. `outsider`: it has left its Galera cluster or
+ * its replication group.
+ */
+export const ServerRole = z.enum(['primary', 'read-only', 'replica', 'stopped-replica', 'outsider']);
+export type ServerRole = z.infer<typeof ServerRole>;
+
+/** A database server that has acknowledged commits. */
+export const AnsweringServer = z.strictObject({
+  /** Its host in the URL, or else the address or name that it gives itself. */
+  name: z.string(),
+  /** E.g. its timeline or server id, and when it was started. */
+  identity: z.string(),
+  /** When it acknowledged the first of these commits. */
+  fromMs: z.number(),
+  /**
+   * How it relates to the server before it; null for the first. `takeover`: it is another server. `restart`: it
+   * is the same one, started again. `no-promotion`: the same database was started again, and none of its
+   * standbys was promoted. `unclear`: lab cannot tell, e.g. because a disk may have moved.
+   */
+  change: z.enum(['takeover', 'restart', 'no-promotion', 'unclear']).nullable(),
+});
+export type AnsweringServer = z.infer<typeof AnsweringServer>;
+
+/** What lab has found out about the servers of a database. */
+export const DatabaseServers = z.strictObject({
+  /** In the order in which they answered. */
+  answering: z.array(AnsweringServer),
+  /** The role of each host of the URL before and after the drill; null if it did not answer. */
+  hosts: z.array(
+    z.strictObject({ host: z.string(), before: ServerRole.nullable(), after: ServerRole.nullable() }),
+  ),
+  /**
+   * The hosts that were primaries at the end, if they did not replicate from each other; otherwise empty. null
+   * if lab could not ask.
+   */
+  separatePrimaries: z.array(z.string()).nullable(),
+});
+export type DatabaseServers = z.infer<typeof DatabaseServers>;
+
 const MeasuredTarget = z.strictObject({
-  /** As the user wrote it. */
+  /** As the user wrote it, but for the hidden values of a URL. */
   target: z.string(),
   /** The name of its client in this record. */
   client: z.string(),
   /** The absolute path of a folder. Absent before version 18. */
   path: z.string().optional(),
-  /** The table that lab created in a database. */
+  /** The table that lab created in a database; with its schema since version 19. */
   table: z.string().optional(),
+  /** Present for a database, since version 19. */
+  database: DatabaseServers.optional(),
   /** The mount that has the folder; absent for other targets. */
   mount: z.strictObject({ type: z.string(), source: z.string(), options: z.string() }).optional(),
   /** Set if lab lost the client. Its writes are then not among `clients`. */
@@ -69,6 +112,8 @@ export const Measurement = z.strictObject({
   /** null if the fault was caused by hand. */
   command: FaultCommand.nullable(),
   endedBy: EndReason,
+  /** The signal that ended the measurement before its time, e.g. `SIGTERM`. */
+  cutShortBy: z.string().optional(),
   takeovers: z.array(SeenTakeover),
   /** What may make the figures misleading, in whole sentences. */
   cautions: z.array(z.string()),

@@ -13,7 +13,7 @@ import { FaultEffects } from './events/fault-effects.ts';
 export { Samples };
 
 /** Version of the record's schema. lab migrates older records and rejects newer ones. */
-export const recordSchema = 18;
+export const recordSchema = 19;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { InfrastructureError } from '../util/errors.ts';
 import { reasonOf } from '../util/input/strict-schema.ts';
+import { withUsualCalls } from './migrations/older-calls.ts';
 import { withNewerDetails } from './migrations/older-details.ts';
 import { withDirections, withEffectsOfNames } from './migrations/older-effects.ts';
 import { withGuessedFacts } from './migrations/older-facts.ts';
@@ -22,5 +23,6 @@ export function recordOf(json: unknown, origin: string): RunRecord {
   const detailed = storedSchema < 10 ? withNewerDetails(parsed.data) : parsed.data;
   const withEffects = storedSchema < 16 ? withEffectsOfNames(detailed) : detailed;
   const directed = storedSchema < 18 ? withDirections(withEffects) : withEffects;
-  return storedSchema < 13 ? withGuessedFacts(directed) : directed;
+  const withFacts = storedSchema < 13 ? withGuessedFacts(directed) : directed;
+  return storedSchema < 19 ? withUsualCalls(withFacts) : withFacts;
 }

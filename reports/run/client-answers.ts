@@ -31,6 +31,7 @@ export function onAndOffSentence(record: RunRecord): string {
 /** What the errors of a real database or web service mean, if their names do not say it. */
 const meanings = new Map([
   ['EROFS', 'the server was read-only'],
+  ['EREPLICA', 'the server was a replica that nobody had promoted'],
   ['EAGAIN', 'the server was not ready'],
   ['ENOENT', "the server lacked lab's table"],
   ['EACCES', 'access was denied'],

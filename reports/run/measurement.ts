@@ -1,5 +1,6 @@
 import { outagesOf } from '../../lab/explain/outages.ts';
 import { operationOf } from '../../lab/results/clients/operations.ts';
+import { confirmedTakeovers, databasesOf } from '../../lab/results/clients/who-answered.ts';
 import { highest, shortSeconds } from '../../lab/results/figures.ts';
 import type { Measurement, SeenTakeover } from '../../lab/results/measurement.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
@@ -14,16 +15,38 @@ export const seesOnlyClients = ({ measurement }: Pick<RunRecord, 'measurement'>)
 /** A summary names no more takeovers than this. */
 const maxTakeovers = 3;
 
+/** These say that a measurement has not shown what it was meant to. */
+const evidenceChecks = ['not-cut-short', 'failover-seen'];
+
+export function doubtSentences({ checks }: RunRecord): string[] {
+  return checks
+    .filter(({ name, verdict }) => evidenceChecks.includes(name) && verdict === 'unknown')
+    .map(({ message }) => `${capitalised(message)}.`);
+}
+
+/** Returns true for a measurement that rests on an outage alone. */
+export const isTakeoverUnconfirmed = (record: RunRecord): boolean =>
+  confirmedTakeovers(record).length === 0 &&
+  record.checks.some(({ name, verdict }) => name === 'failover-seen' && verdict === 'pass');
+
 /** Says who took over in a measurement of a real cluster; empty for any other run. */
-export function takeoverSentence({ measurement, checks }: RunRecord): string {
-  if (measurement === undefined) return '';
-  const doubt = checks.find(({ name, verdict }) => name === 'failover-seen' && verdict === 'unknown');
-  if (doubt !== undefined) return `${capitalised(doubt.message)}.`;
-  const { takeovers, servers } = measurement;
-  if (servers.length === 0) return '';
-  if (takeovers.length === 0) return `lab saw no takeover on ${listed(servers.map(({ name }) => name))}.`;
+export function takeoverSentence(record: RunRecord): string {
+  if (isTakeoverUnconfirmed(record)) return `No takeover was confirmed${whyUnconfirmed(record)}.`;
+  const takeovers = confirmedTakeovers(record);
+  if (takeovers.length === 0) return '';
   const more = takeovers.length > maxTakeovers ? `; there were ${takeovers.length} takeovers in all` : '';
   return `${takeovers.slice(0, maxTakeovers).map(takeoverInWords).join(', then ')}${more}.`;
+}
+
+function whyUnconfirmed(record: RunRecord): string {
+  const { servers = [] } = record.measurement ?? {};
+  if (servers.length > 0) return `: lab saw none on ${listed(servers.map(({ name }) => name))}`;
+  if (outagesOf(record).some(({ open }) => open)) return '';
+  const unclear = databasesOf(record)
+    .flatMap(({ answering }) => answering)
+    .findLast(({ change }) => change === 'unclear');
+  if (unclear === undefined) return ': lab cannot tell which server answered';
+  return `: ${unclear.name} answered at the end, but lab cannot tell whether that is another machine`;
 }
 
 const takeoverInWords = ({ from, to }: SeenTakeover): string =>

@@ -1,4 +1,5 @@
 import {
+  hasDamage,
   recoveryPointOf,
   recoveryTimeOf,
   type Attainment,
@@ -22,9 +23,12 @@ export function objectiveSentences(record: RunRecord): string[] {
   const isLossFree = point.figure?.seconds === 0;
   const what = isLossFree ? '' : ' of lost writes';
   const withoutRpo = isLossFree ? '' : '; without --rpo, any loss fails';
+  const damageSentence = `Writes were damaged, which misses the RPO of ${roundSeconds(point.objectiveSeconds ?? 0)}, and any other.`;
   return [
     sentenceOf('recovery time', 'RTO', time, '', '; no objective was set (--rto)'),
-    sentenceOf('recovery point', 'RPO', point, what, withoutRpo),
+    hasDamage(record) && point.isMet === false
+      ? damageSentence
+      : sentenceOf('recovery point', 'RPO', point, what, withoutRpo),
   ];
 }
 

@@ -29,7 +29,7 @@ import { loadSentences } from './load.ts';
 import { objectiveSentences } from './objectives.ts';
 import { provisoSentences } from './provisos.ts';
 import { limitSentence, stallSentences } from './stall-sentences.ts';
-import { nameChangeSentences, takeoverSentence } from './measurement.ts';
+import { doubtSentences, nameChangeSentences, takeoverSentence } from './measurement.ts';
 import { isOverLimit, failedStallCheck, mainOutage, stallChecks } from '../../lab/explain/main-outage.ts';
 
 type Judged = Pick<RunRecord, 'verdict' | 'broken'>;
@@ -55,7 +55,7 @@ export function verdictSentence(record: RunRecord): string {
 
 /**
  * Returns the sentences of the summary. The first one must tell why the run did not pass, so they come in
- * this order: a failure of the user's client or load, if nothing else failed; data that could not be checked,
+ * this order: a failure of the user's client or load, if nothing else failed; what could not be checked,
  * unless the run failed anyway; the stalls and the harm; and then whatever went well or is only a remark.
  */
 export function verdictSentences(record: RunRecord): string[] {
@@ -74,8 +74,9 @@ export function verdictSentences(record: RunRecord): string[] {
   );
   return [
     ...soleFailures.map(({ message }) => sentence(message)),
-    isFailed ? '' : unchecked,
+    ...(isFailed ? [] : [...doubtSentences(record), unchecked]),
     ...resultSentences(record),
+    ...(isFailed ? doubtSentences(record) : []),
     takeoverSentence(record),
     ...nameChangeSentences(record),
     neverWroteSentence(record.clients),
@@ -164,6 +165,7 @@ export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary
     ],
     ['locks-kept', record.locks?.outcome === 'lost'],
     ['failover-seen', true],
+    ['not-cut-short', true],
     ['clients-resume', true],
     [decidingCheck(record)?.name, true],
   ]);

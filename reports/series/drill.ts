@@ -1,6 +1,7 @@
 import { recoveryPointOf, recoveryTimeOf, type Attainment } from '../../lab/results/clients/objectives.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { lossOf, type RunRecord, type Verdict } from '../../lab/results/record.ts';
+import { isTakeoverUnconfirmed } from '../run/measurement.ts';
 import { shownVerdict } from '../run/verdict.ts';
 
 /** What the page of a series shows of one measurement. It is small, because a record may not be. */
@@ -15,6 +16,7 @@ export interface Drill {
   verdict: Verdict;
   /** The checks that did not pass. */
   problems: string[];
+  isTakeoverUnconfirmed: boolean;
   time: Attainment;
   point: Attainment;
   lostWrites: number;
@@ -33,6 +35,7 @@ export function drillOf(record: RunRecord, page: string): Drill {
     command: measurement?.command?.text,
     verdict: shownVerdict(record),
     problems: checks.filter(({ verdict }) => verdict !== 'pass').map(({ name }) => name),
+    isTakeoverUnconfirmed: isTakeoverUnconfirmed(record),
     time: recoveryTimeOf(record),
     point: recoveryPointOf(record),
     lostWrites: sum(clients.map(lossOf)),

@@ -113,7 +113,11 @@ function drillTable(drills: readonly Drill[], hasData: boolean): Html {
         drill.note !== null && note(drill.note),
         note(command === undefined ? 'fault caused by hand' : h`<code>${command}</code>`),
       ],
-      [verdictBadge(verdict), problems.map(note)],
+      [
+        verdictBadge(verdict),
+        problems.map(note),
+        drill.isTakeoverUnconfirmed && note('no takeover confirmed'),
+      ],
       cellOf(time, 'RTO', isBad(drill, 'time')),
       ...(hasData ? [[cellOf(point, 'RPO', isBad(drill, 'point')), loss]] : []),
     ];

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { recoveryTimeOf } from '../../lab/results/clients/objectives.ts';
+import { drillStallsOf } from '../../lab/results/clients/drill-stalls.ts';
 import type { RunRecord, Verdict } from '../../lab/results/record.ts';
 import { readRecordFile } from '../../lab/store/record-files.ts';
 import { waitFor } from '../../lab/util/time/wait.ts';
@@ -24,7 +24,7 @@ export async function refusal(network: Network, ...args: string[]): Promise<stri
   const [program, words, options] = network.onClient(...labProgram, 'measure', ...args, '--for', '1s');
   const { exitCode, stderr } = await execa(program, words, { ...options, reject: false, timeout: 120_000 });
   expect(exitCode, stderr).to.equal(69);
-  expect(stderr).to.not.contain('could not remove');
+  expect(stderr).to.not.match(/could not (?:remove|drop)|still (?:be )?on/);
   return stderr;
 }
 
@@ -78,8 +78,15 @@ export function problemsOf({ checks }: RunRecord): Record<string, Verdict> {
   return Object.fromEntries(problems.map(({ name, verdict }) => [name, verdict]));
 }
 
+/** Returns how each server that acknowledged commits relates to the one before it. */
+export function changesOf({ measurement }: RunRecord): (string | null)[] {
+  return measurement?.targets[0]?.database?.answering.slice(1).map(({ change }) => change) ?? [];
+}
+
+export const leftoversOf = ({ measurement }: RunRecord): string => measurement?.leftovers.join(' ') ?? '';
+
 /**
- * Compares the recovery time with the servers' logs.
+ * Compares the longest stall with the servers' logs.
  * @param answeredMs when a server has answered one of the client's operations
  * @param backMs when the service was back. How soon a client notices depends on the host, so that is only printed.
  */
@@ -88,7 +95,7 @@ export function expectStallAsLogged(record: RunRecord, answeredMs: readonly numb
   const gaps = times.slice(1).map((toMs, n) => ({ fromMs: times[n] ?? toMs, toMs }));
   const { fromMs, toMs } = gaps.reduce((a, b) => (b.toMs - b.fromMs > a.toMs - a.fromMs ? b : a));
   const startMs = fromMs + (record.clients[0]?.samples.intervalMs ?? 0);
-  const seconds = recoveryTimeOf(record).figure?.seconds ?? NaN;
+  const seconds = Math.max(...drillStallsOf(record).map((stall) => stall.seconds));
   const [logged, down] = [toMs, backMs].map((ms) => ((ms - startMs) / 1000).toFixed(3));
   process.stdout.write(
     `      lab: ${seconds} s; logs: ${logged} s without an answer, ${down} s until it was back\n`,

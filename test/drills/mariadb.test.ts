@@ -1,24 +1,8 @@
 import { expect } from 'chai';
-import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { mariadbNeeds, tlsNeeds } from '../needs.ts';
-import { drill, expectStallAsLogged, problemsOf, refusal } from './drill.ts';
+import { changesOf, drill, expectStallAsLogged, problemsOf, refusal } from './drill.ts';
+import { labTables, password, sqlOn, startServer } from './mariadb.ts';
 import { inNetwork, ipv4Of, ipv6Of, makeCertificate, writeFile, type Network } from './network.ts';
-
-const password = 'Tr0ub4dor-s3cret';
-
-const sqlOn = (n: number, sql: string): string =>
-  `mariadb --no-defaults -BN -S /run/db${n}.sock -u root -e ${shellQuote(sql)}`;
-const labTables = "SELECT table_name FROM information_schema.tables WHERE table_schema = 'app'";
-
-async function startServer({ on, until }: Network, n: number, more = ''): Promise<void> {
-  const common = `--no-defaults --datadir=/run/db${n} --innodb-log-file-size=8M --innodb-buffer-pool-size=16M`;
-  await on(n, `mariadb-install-db ${common} --user=mysql --skip-test-db >/dev/null`);
-  const replication = `--server-id=${n} --log-bin=binlog --binlog-format=STATEMENT`;
-  const log = `--slow-query-log --long-query-time=0 --log-output=TABLE`;
-  const options = `${common} --user=mysql --socket=/run/db${n}.sock --skip-name-resolve ${replication} ${log} ${more}`;
-  await on(n, `mariadbd ${options} >/run/db${n}.log 2>&1 &`);
-  await until(sqlOn(n, 'SELECT 1'));
-}
 
 /** The user `app` is an administrator, whom read_only does not stop. */
 async function startPair(network: Network): Promise<void> {
@@ -29,18 +13,27 @@ async function startPair(network: Network): Promise<void> {
   const source = `MASTER_HOST = '${ipv4Of(1)}', MASTER_USER = 'app', MASTER_PASSWORD = '${password}'`;
   await sh(sqlOn(2, `CHANGE MASTER TO ${source}; START SLAVE`));
   await until(sqlOn(2, 'SHOW GRANTS FOR app'));
-  const awkward = ['safe-updates', 'select-limit=5', 'table', 'force', 'init-command=SET autocommit=0'];
+  const awkward = [
+    'safe-updates',
+    'select-limit=5',
+    'table',
+    'force',
+    'verbose',
+    'xml',
+    'delimiter=//',
+    'init-command=SET autocommit=0',
+  ];
   await sh(
     `umask 077; ${writeFile('.my.cnf', ['[client]', `password=${password}`, '[mysql]', ...awkward].join('\n'))}`,
   );
 }
 
-/** Returns when a server has logged lab's commits. */
+/** Returns when a server has answered lab's commits. */
 async function commitsMs({ sh }: Network, n: number): Promise<number[]> {
   const lines = await sh(
     sqlOn(
       n,
-      `SET SESSION wsrep_on = OFF; SELECT UNIX_TIMESTAMP(start_time) FROM mysql.slow_log WHERE sql_text LIKE 'COMMIT /* lab_%'`,
+      `SET SESSION wsrep_on = OFF; SELECT UNIX_TIMESTAMP(start_time) + TIME_TO_SEC(query_time) FROM mysql.slow_log WHERE sql_text LIKE 'COMMIT /* lab_%'`,
     ),
   );
   return lines
@@ -99,13 +92,16 @@ describe('a drill of MariaDB with a replica [long]', () => {
         await network.signal(1, 'CONT');
         await untilSaid('local works again');
       });
-      expect([record.clients[0]?.lost, problemsOf(record)], text).to.deep.equal([0, {}]);
+      expect([record.clients[0]?.lost, problemsOf(record)], text).to.deep.equal([
+        0,
+        { 'failover-seen': 'unknown' },
+      ]);
       const aborted = await sh(sqlOn(1, "SHOW GLOBAL STATUS LIKE 'Aborted_connects'"));
       expect(Number(aborted.split('\t')[1])).to.be.within(1, 75);
       expectStallAsLogged(record, await commitsMs(network, 1), backMs);
     }));
 
-  it('does not begin without a right or the password, and does not repeat a mistyped one', () =>
+  it('does not begin without a right, the password or an option, and does not repeat a mistyped password', () =>
     inNetwork(1, mariadbNeeds, async (network) => {
       const { sh } = network;
       await startServer(network, 1);
@@ -123,6 +119,9 @@ describe('a drill of MariaDB with a replica [long]', () => {
         .to.contain('unknown variable')
         .and.not.contain(password);
       await sh(writeFile('drill.cnf', `[client]\npassword=${password}`));
+      expect(await refusal(network, `${url}&ssl-mode=REQUIRED`)).to.match(
+        /ssl-mode in the URL\nhint: .*ssl-verify-server-cert/,
+      );
       expect(await refusal(network, url)).to.contain('DROP command denied');
       await sh(sqlOn(1, 'GRANT DROP ON app.* TO app; REVOKE SELECT ON app.* FROM app'));
       expect(await refusal(network, url)).to.contain('SELECT command denied');
@@ -155,6 +154,7 @@ describe('a drill of Galera [long]', () => {
         await untilSaid('local works again');
       });
       expect([record.clients[0]?.lost, problemsOf(record)], text).to.deep.equal([0, {}]);
+      expect(changesOf(record)).to.deep.equal(['takeover']);
       const [first = [], ...others] = await Promise.all(servers.map((n) => commitsMs(network, n)));
       // The last commit on the first server has failed.
       const answeredMs = [...first.slice(0, -1), ...others.flat()];

@@ -54,6 +54,15 @@ export async function pointNameAt({ sh }: Network, address: string): Promise<num
   );
 }
 
+export const floatingAddress = ipv4Of(50);
+
+/** Gives the floating address to one server. The connections to its former holder just hang. */
+export async function moveAddressTo({ sh }: Network, n: number): Promise<void> {
+  const address = `${floatingAddress}/24 dev eth0`;
+  await sh(`for server in $(ls /run/netns); do ip -n $server address del ${address} 2>/dev/null || true; done
+    ip -n server${n} address add ${address}; ip neighbour flush to ${floatingAddress}`);
+}
+
 /** Runs a test with servers 1 to `servers`. The client's only name server is on its own loopback. */
 export async function inNetwork(
   servers: number,

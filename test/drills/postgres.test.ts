@@ -2,17 +2,28 @@ import { expect } from 'chai';
 import { recoveryPointOf } from '../../lab/results/clients/objectives.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { postgresNeeds, tlsNeeds } from '../needs.ts';
-import { drill, expectStallAsLogged, labProgram, problemsOf, refusal } from './drill.ts';
+import {
+  changesOf,
+  drill,
+  expectStallAsLogged,
+  labProgram,
+  leftoversOf,
+  problemsOf,
+  refusal,
+} from './drill.ts';
 import { inNetwork, ipv4Of, ipv6Of, makeCertificate, pointNameAt, type Network } from './network.ts';
 import {
   committed,
   labTables,
   loggedMs,
   password,
+  promote,
   ready,
   sqlOn,
+  startAgainOn,
   startPrimary,
   startStandby,
+  stopPrimary,
 } from './postgres.ts';
 
 const both = `postgres://app@${ipv4Of(1)},${ipv4Of(2)}/app`;
@@ -45,8 +56,6 @@ async function plantLoss({ sh, until }: Network, count: number): Promise<number>
   return first;
 }
 
-const promote = ({ sh }: Network) => sh(sqlOn(2, 'SELECT pg_promote();'));
-
 describe('a drill of PostgreSQL', () => {
   it('counts the commits that an asynchronous standby has lost', () =>
     inNetwork(2, postgresNeeds, async (network) => {
@@ -75,7 +84,13 @@ describe('a drill of PostgreSQL', () => {
       expect(recoveryPointOf(record).figure?.seconds).to.be.closeTo(lostMs / 1000, 0.5);
       expect(processes).to.contain('psql');
       expect(processes + everything).to.not.contain(password);
-      expect([await network.sh(sqlOn(2, labTables)), record.measurement?.leftovers]).to.deep.equal(['', []]);
+      expect(await network.sh(sqlOn(2, labTables))).to.equal('');
+      expect(text).to.contain(`${ipv4Of(2)} took over from ${ipv4Of(1)}.`);
+      const table = record.measurement?.targets[0]?.table ?? '';
+      expect(table).to.match(/^public\.lab_measure_/);
+      expect(leftoversOf(record))
+        .to.contain(`${table} may still be on ${ipv4Of(1)},`)
+        .and.not.contain(ipv4Of(2));
     }));
 
   it('passes a loss within the RPO, over IPv6 [long]', () =>
@@ -126,21 +141,24 @@ describe('a drill of PostgreSQL', () => {
           await untilSaid('local works again');
         },
       );
-      expect(record.clients[0]?.lost, text).to.equal(3);
+      expect([record.clients[0]?.lost, changesOf(record)], text).to.deep.equal([3, ['takeover']]);
+      expect(leftoversOf(record)).to.contain(`on the former primary ${ipv4Of(1)}:5432`);
       const changes = record.events.filter(({ kind }) => kind === 'name-changed');
       expect(changes.map(({ subject }) => subject)).to.deep.equal(['www.example.test']);
       expectStallAsLogged(record, await loggedMs(network, committed), backMs);
     }));
 
-  it('drops its table even if lab is killed [long]', () =>
+  it('names its table at once, and drops it even if lab is killed during a long outage [long]', () =>
     inNetwork(1, postgresNeeds, async (network) => {
       const { sh, until } = network;
       await startPrimary(network);
       const command = [...labProgram, 'measure', `postgres://app@${ipv4Of(1)}/app`].map(shellQuote).join(' ');
       const pid = await sh(`${command} >lab.log 2>&1 & echo $!`);
       await until("grep -q 'Cause the failover now' lab.log");
-      expect(await sh(sqlOn(1, labTables))).to.match(/^lab_measure_\w+$/);
-      await sh(`kill -KILL ${pid}`);
+      expect(await sh('cat lab.log')).to.contain(`the table public.${await sh(sqlOn(1, labTables))} in`);
+      await stopPrimary(network);
+      await sh(`kill -KILL ${pid}; sleep 20`);
+      await startAgainOn(network, 1);
       await until(`tables=$(${sqlOn(1, labTables)}); test -z "$tables"`);
     }));
 
@@ -172,8 +190,8 @@ describe('a drill of PostgreSQL', () => {
       });
       expect(record.clients[0]?.errors).to.have.property('EROFS');
       expect(record.measurement?.cautions.join()).to.contain('target_session_attrs=read-write');
-      expect(record.measurement?.leftovers.join()).to.contain(
-        `the table ${await network.sh(sqlOn(2, labTables))} `,
+      expect(leftoversOf(record)).to.contain(
+        `${await network.sh(sqlOn(2, labTables))} is still on ${ipv4Of(2)},`,
       );
     }));
 
@@ -197,7 +215,11 @@ describe('a drill of PostgreSQL', () => {
         await network.signal(2, 'CONT');
         await untilSaid('local works again');
       });
-      expect([waiting, record.clients[0]?.errors, problemsOf(record)], text).to.deep.equal(['1', {}, {}]);
+      expect([waiting, record.clients[0]?.errors, problemsOf(record)], text).to.deep.equal([
+        '1',
+        {},
+        { 'failover-seen': 'unknown' },
+      ]);
       expectStallAsLogged(record, await loggedMs(network, committed), backMs);
     }));
 

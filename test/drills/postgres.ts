@@ -30,6 +30,14 @@ export async function createApp({ sh }: Network, n: number): Promise<void> {
 
 const start = (n: number): string => `pg_ctl -s -t 170 -D /run/pg${n} -l /run/pg${n}.log start`;
 
+export const stopPrimary = ({ sh }: Network) =>
+  sh(asPostgres('cd /run; pg_ctl -s -t 170 -D /run/pg1 -m fast stop'));
+
+/** Starts the data of the primary again, on server `n`. */
+export const startAgainOn = ({ on }: Network, n: number) => on(n, asPostgres(start(1)));
+
+export const promote = ({ sh }: Network) => sh(sqlOn(2, 'SELECT pg_promote();'));
+
 export async function startPrimary(network: Network, { isLogged = true } = {}): Promise<void> {
   const settings = ["listen_addresses = '*'", "unix_socket_directories = ''", "log_line_prefix = '%n '"];
   if (isLogged) settings.push('log_min_duration_statement = 0');
@@ -57,7 +65,7 @@ export async function loggedMs({ sh }: Network, pattern: string, files = '/run/p
 }
 
 /** PostgreSQL logs the duration of a statement when it has been committed. */
-export const committed = 'duration: .* INSERT INTO lab_measure_.* VALUES \\([0-9]';
+export const committed = 'duration: .* INSERT INTO public.lab_measure_.* VALUES \\([0-9]';
 export const ready = 'database system is ready to accept connections';
 
 export const labTables = "SELECT tablename FROM pg_tables WHERE tablename LIKE 'lab_measure_%';";

@@ -181,9 +181,22 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
       'by over 50 ms (250 ms in a real cluster), or before the fault a writer was late or wrote fewer than 10 times',
   },
   'failover-seen': {
-    question: 'Did anything happen while a real cluster was measured?',
-    unknownIf: 'no client was interrupted, and no takeover was seen',
+    question: 'Did a real cluster have a failover while it was measured?',
+    unknownIf:
+      '[the same server](real-cluster-reference.md#who-answered) answered before and after; or no client was interrupted, and no takeover was seen',
     judges: measurements,
+    note: 'If `lab` cannot tell which server answered, an interruption is enough, and the report says that no takeover was confirmed.',
+  },
+  'one-primary': {
+    question: 'Does a real database have only one primary at the end?',
+    failsIf: 'two hosts of the URL are writable primaries, and do not replicate from each other',
+    unknownIf: 'lab could not ask the hosts',
+    judges: `${measurements} of a URL with several hosts`,
+  },
+  'not-cut-short': {
+    question: 'Did the measurement of a real cluster run to its end?',
+    unknownIf: '[a signal](real-cluster-reference.md#the-end-of-a-measurement) ended it early',
+    judges: `${measurements}; reports show it only if it finds a problem`,
   },
   'loss-within-rpo': {
     question: 'Did a real cluster lose no more than its recovery point objective allows?',

@@ -5,8 +5,9 @@ import {
   type Application,
   type FailedCall,
 } from '../../results/clients/applications.ts';
-import { onAndOffPeriods, operationsOf } from '../../results/clients/recovery.ts';
-import { inSeconds } from '../../results/figures.ts';
+import { drillStallsOf } from '../../results/clients/drill-stalls.ts';
+import { isOwnClient, machineOf } from '../../results/clients/own-client.ts';
+import { highest } from '../../results/figures.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { count, counted } from '../../util/text/counted.ts';
 
@@ -30,11 +31,14 @@ export function judgeCalls(
   const parts: Judgement[] = [];
   if (flood) parts.push({ verdict: 'unknown', message: `${who} could not be measured: ${quoted(flood)}` });
   parts.push(...judgeRecovery(who, applications));
-  if (mayFail) parts.push(...applications.flatMap((each) => judgeOnAndOff(who, each, record)));
   parts.push(...judgeFailures(who, applications, mayFail));
   if (flood === undefined) {
     const subject = parts.length === 0 ? who : 'it';
-    parts.push(judgeStall(subject, worst, applications, maxStallIn(record) ?? Infinity));
+    parts.push(
+      record.measurement === undefined
+        ? judgeStall(subject, worst, applications, maxStallIn(record) ?? Infinity)
+        : judgeDrillStall(subject, applications, record),
+    );
   }
   const judgements = [...problems, ...parts];
   const messages = [...judgements.map(({ message }) => message), ...extraFacts];
@@ -71,31 +75,32 @@ function judgeRecovery(who: string, applications: readonly Application[]): Judge
     });
 }
 
-/** Nobody waits until the user's client keeps working, so two interruptions at the end prove nothing. */
-const fewestInterruptions = 3;
-
-/**
- * On a real cluster, calls that may fail must not keep failing. That does not hold for a client that failed
- * before the fault, too.
- */
-function judgeOnAndOff(who: string, { client, samples }: Application, record: RunRecord): Judgement[] {
-  const calls = operationsOf(samples);
-  const beganMs = record.windows[0]?.startMs ?? Infinity;
-  const failedBefore = calls.some(({ error, endMs }) => error !== null && endMs < beganMs);
-  if (record.measurement === undefined || failedBefore) return [];
+/** On a real cluster, the stall of the user's client counts for the recovery time, so it is that figure. */
+function judgeDrillStall(
+  subject: string,
+  applications: readonly Application[],
+  record: RunRecord,
+): Judgement {
+  const stalls = drillStallsOf(record).filter(({ client }) => isOwnClient(client));
+  const longest = highest(stalls, ({ seconds }) => seconds);
+  if (longest === undefined) return { verdict: 'unknown', message: `${subject} was not measured` };
   const limitSeconds = maxStallIn(record) ?? Infinity;
-  const periods = onAndOffPeriods(calls, samples.intervalMs).filter(({ hasFailures }) => hasFailures);
-  return periods.flatMap(({ startMs, endMs, interruptions }): Judgement[] => {
-    const finding = `${who} worked only on and off on ${client}`;
-    if (endMs === Infinity && interruptions >= fewestInterruptions)
-      return [{ verdict: 'fail', message: `${finding} until the end` }];
-    const lastMs = endMs === Infinity ? (calls.findLast(({ error }) => error !== null)?.endMs ?? 0) : endMs;
-    const lengthMs = lastMs - startMs - samples.intervalMs;
-    if (lengthMs <= 1000 * limitSeconds) return [];
-    return [
-      { verdict: 'fail', message: `${finding} for ${inSeconds(lengthMs)} (the limit is ${limitSeconds} s)` },
-    ];
-  });
+  const isOverLimit = longest.seconds > limitSeconds;
+  const unended = stalls.find(({ open }) => open);
+  const machine = machineOf(longest.client);
+  const detail = isOverLimit ? `${machine}; the limit is ${limitSeconds} s` : machine;
+  const stall = `${subject} stalled for ${longest.open ? 'at least' : 'up to'} ${longest.seconds.toFixed(1)} s (${detail})`;
+  if (unended !== undefined && applications.every(({ isBack }) => isBack === true))
+    return {
+      verdict: 'fail',
+      message: `${stall}, and worked only on and off on ${machineOf(unended.client)} until the end`,
+    };
+  return { verdict: isOverLimit ? 'fail' : 'pass', message: stall + noFailureClause(applications) };
+}
+
+function noFailureClause(applications: readonly Application[]): string {
+  const { total, failed } = countCalls(applications);
+  return failed > 0 ? '' : `, and none of ${counted(total, 'call')} failed`;
 }
 
 function judgeFailures(who: string, applications: readonly Application[], mayFail: boolean): Judgement[] {
@@ -120,7 +125,5 @@ function judgeStall(
   const bound = worst.isBack === false || worst.unfinished ? 'at least' : 'up to';
   const detail = isOverLimit ? `${worst.client}; the limit is ${limitSeconds} s` : worst.client;
   const stall = `${subject} went ${bound} ${seconds.toFixed(1)} s without a success (${detail})`;
-  const { total, failed } = countCalls(applications);
-  if (failed > 0) return { verdict, message: stall };
-  return { verdict, message: `${stall}, and none of ${counted(total, 'call')} failed` };
+  return { verdict, message: stall + noFailureClause(applications) };
 }

@@ -1,4 +1,5 @@
 import type { Check } from '../../check.ts';
+import { databasesOf } from '../../results/clients/who-answered.ts';
 import { overlapsOf } from '../../results/cluster/overlaps.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { clientsFollowed } from '../clients-followed.ts';
@@ -7,12 +8,16 @@ import { failoverSeen } from '../failover-seen.ts';
 import { lossWithinRpo } from '../loss-within-rpo.ts';
 import { measurementSound } from '../measurement-sound.ts';
 import { neverTwoActive } from '../never-two-active.ts';
+import { notCutShort } from '../not-cut-short.ts';
+import { onePrimary } from '../one-primary.ts';
 import { stallWithinBudget } from '../stall-within-budget.ts';
 
 /** Returns the checks of a measurement of a real cluster, besides those of every run. */
 export function measurementChecks(record: RunRecord): Check[] {
   return [
+    ...(record.measurement?.cutShortBy === undefined ? [] : [notCutShort]),
     failoverSeen,
+    ...(databasesOf(record).some(({ hosts }) => hosts.length > 1) ? [onePrimary] : []),
     ...(maxStallIn(record) === undefined ? [] : [stallWithinBudget]),
     ...(record.measurement?.rpoSeconds === undefined ? [] : [lossWithinRpo]),
     clientsResume,

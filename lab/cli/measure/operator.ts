@@ -23,6 +23,7 @@ export async function withOperator<T>(
   const skip = new AbortController();
   const end = Promise.withResolvers<'enter' | 'interrupt'>();
   const over = Promise.withResolvers<undefined>();
+  const signals: Operator['signals'][number][] = [];
   let hasBegun = false;
   const onInput = (chunk: Buffer | string): void => {
     // An impatient Enter during the preparation must not cut the operator's command short.
@@ -40,7 +41,8 @@ export async function withOperator<T>(
     abandon.abort(new InterruptedError());
   });
   const skipOnNextInterrupt = (): void => {
-    context.onNextInterrupt?.(() => {
+    context.onNextInterrupt?.((name) => {
+      signals.push({ name, ended: 'checks' });
       skip.abort(new InterruptedError());
     });
   };
@@ -49,6 +51,7 @@ export async function withOperator<T>(
     const isPromptNeeded = options.quiet === true && request.command.length === 0;
     const operator: Operator = {
       progress,
+      signals,
       abandon: AbortSignal.any([abandon.signal, context.signal]),
       begin: () => {
         if (isPromptNeeded) printNote(context, promptOf(request));
@@ -57,7 +60,8 @@ export async function withOperator<T>(
           progress.note("lab runs in the background, so Enter reaches it only after 'fg'.");
         void progress.step('measure', () => over.promise);
         hasBegun = true;
-        context.onNextInterrupt?.(() => {
+        context.onNextInterrupt?.((name) => {
+          signals.push({ name, ended: 'measurement' });
           end.resolve('interrupt');
           skipOnNextInterrupt();
         });

@@ -1,4 +1,6 @@
 import { posix } from 'node:path';
+import type { WriterData } from '../../probe.ts';
+import type { DatabaseServers } from '../../results/measurement.ts';
 import type { WriterProgram } from '../../run/writers/writer.ts';
 import type { Endpoint, Target } from '../kinds/target.ts';
 import type { ClientMachine } from './client-machine.ts';
@@ -39,6 +41,8 @@ export interface Site extends Pick<Client, 'keeper' | 'machine'> {
   folderName: string;
   /** Call this before the thing exists, so that it is removed whenever lab dies. It replaces an earlier call. */
   removeAtEnd: (creation: Creation) => void;
+  /** Tells the operator at once, so that it is known even if lab is killed. */
+  announce: (text: string) => void;
 }
 
 /** Something that lab creates in a measurement. */
@@ -47,13 +51,23 @@ export interface Creation {
   title: string;
   /** A shell command that removes it, and succeeds if it is gone. */
   removal: string;
+  /** For a thing on several servers: says where it may be left, from what that command has printed. */
+  leftovers?: (output: readonly string[]) => string[];
 }
 
 /** The new table into which a client commits. */
 export interface OwnTable {
+  /** With its schema. */
   name: string;
-  /** Returns its records, one per line, from a server that accepts writes. @throws LabError */
+  onWriterLine: (line: string) => void;
+  /** Asks the hosts for their roles at the end. Returns the primaries, if they are separate. @throws LabError */
+  askHosts(signal: AbortSignal): Promise<string[]>;
+  /** Returns its records, one per line, from a primary. @throws LabError */
   read(options: { timeoutMs: number; signal: AbortSignal }): Promise<string>;
+  /** Call this if the last read has found every acknowledged commit. */
+  noteNoLoss(written: WriterData, rows: string): void;
+  servers(written: WriterData | undefined, beganMs: number): DatabaseServers;
+  cautions(): string[];
 }
 
 /** The new folder below a target into which a client writes. */

@@ -1,3 +1,4 @@
+import { callIntervalMs, firstCalls, timedCalls } from '../../results/clients/call-interval.ts';
 import { ownClientName } from '../../results/clients/own-client.ts';
 import { newRecovery, noteOperation } from '../../results/clients/recovery.ts';
 import type { Sample } from '../../results/clients/stall.ts';
@@ -23,26 +24,26 @@ export interface OwnClient {
   steadyCallers(): WorkingClient[];
 }
 
-const firstCalls = 3;
 const firstCallsWithinMs = 10_000;
 
 export function ownClientOn(clients: readonly Client[], settings: Settings, runStartMs: number): OwnClient {
   const intervalMs = Number(settings['client.intervalMs'] ?? applicationDefaults.intervalMs);
   const callers = ('client.command' in settings ? clients : []).map((client) => {
     const recovery = newRecovery(intervalMs);
-    const firstDurationsMs: number[] = [];
+    const durationsMs: number[] = [];
     const onSample = (sample: Sample): void => {
       noteOperation(recovery, sample);
-      if (sample.error === null && firstDurationsMs.length < firstCalls)
-        firstDurationsMs.push(sample.endMs - sample.startMs);
+      if (sample.error !== null || durationsMs.length >= timedCalls) return;
+      durationsMs.push(sample.endMs - sample.startMs);
+      recovery.intervalMs = callIntervalMs(intervalMs, durationsMs);
     };
     const job = { ...jobOf(client, settings), intervalMs, onSample };
-    return { client, recovery, firstDurationsMs, job };
+    return { client, recovery, durationsMs, job };
   });
   const jobs = callers.map(({ job }) => job);
   const applications = runApplications(placeOn(clients, jobs), settings, runStartMs);
   const poll = (): PollResult<true> =>
-    callers.every(({ firstDurationsMs }) => firstDurationsMs.length === firstCalls)
+    callers.every(({ durationsMs }) => durationsMs.length >= firstCalls)
       ? { done: true, value: true }
       : { done: false, state: '' };
   return {
@@ -51,9 +52,6 @@ export function ownClientOn(clients: readonly Client[], settings: Settings, runS
       await applications.start(signal, keepOutput);
       const limits = { timeoutMs: firstCallsWithinMs, everyMs: 100, signal };
       await waitFor('the first calls', poll, limits).catch(ignoring(TimeoutError));
-      // A client whose calls always take longer than its interval does not stall.
-      for (const { recovery, firstDurationsMs } of callers)
-        recovery.intervalMs = Math.max(intervalMs, Math.round(lowMedianOf(firstDurationsMs)));
     },
     steadyCallers: () =>
       callers.flatMap(({ client, recovery }, n) => {
@@ -68,9 +66,6 @@ export function ownClientOn(clients: readonly Client[], settings: Settings, runS
       }),
   };
 }
-
-const lowMedianOf = (values: readonly number[]): number =>
-  values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
 
 function placeOn(clients: readonly Client[], jobs: RepeatedCommand[]): Parameters<typeof runApplications>[0] {
   const clientNamed = (name: string): Client => {

@@ -8,7 +8,7 @@ import { readLimitMs, whyUnread, type ReadBacks } from './read-back.ts';
 const readAgainAfterMs = 2000;
 const maxReads = 10;
 
-/** Reads each client's table back, on a new connection. */
+/** Asks the hosts of each database what they are now, and reads the table back on a new connection. */
 export function readTables(
   clients: readonly Client[],
   data: readonly WriterData[],
@@ -34,7 +34,9 @@ async function readTable(
     return { text, lost: readBacksOf(written, [{ reader: '', text }]).lost ?? 0 };
   };
   let found: Awaited<ReturnType<typeof read>> | undefined;
+  let primaries: string[] = [];
   try {
+    primaries = await table.askHosts(limits.signal);
     found = await read();
     for (let reads = 1; reads < maxReads && found.lost > 0; reads++) {
       await pause(readAgainAfterMs, limits.signal);
@@ -48,5 +50,9 @@ async function readTable(
     if (found === undefined)
       return { texts: [], unread: [`${client} could not read its commits back: ${why}`] };
   }
-  return { texts: [{ client, reader: `a new connection of ${client}`, text: found.text }], unread: [] };
+  if (found.lost === 0) table.noteNoLoss(written, found.text);
+  return {
+    texts: [{ client, reader: `a new connection of ${client}`, text: found.text }],
+    unread: primaries.length === 0 ? [] : [`${client} read its commits back from only one of the primaries`],
+  };
 }

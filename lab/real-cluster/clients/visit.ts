@@ -6,7 +6,7 @@ import type { Access } from '../access/channel.ts';
 import { folderCreation } from '../kinds/folder.ts';
 import type { Target } from '../kinds/target.ts';
 import { clientMachine } from './client-machine.ts';
-import type { Client, Creation } from './client.ts';
+import type { Client, Creation, Site } from './client.ts';
 import { startKeeper, type Keeper } from './keeper.ts';
 import { prepareClient } from './prepare-client.ts';
 
@@ -16,7 +16,7 @@ export interface Visit {
   /** The name of the folder that the client may create below its target. */
   folderName: string;
   /** Shows that the client can use its target, and creates the folder or table. @throws HostError */
-  prepare(signal: AbortSignal): Promise<Client>;
+  prepare(signal: AbortSignal, announce?: Site['announce']): Promise<Client>;
   /** Ends everything that lab has started there. Returns a sentence for each thing that may be left. */
   leave(): Promise<string[]>;
 }
@@ -36,14 +36,13 @@ export async function visitClient(
   const keeper = await startKeeper(access, target.destination, offlineSeconds, signal);
   const folderName = `lab-measure-${hexToken('folder', 8)}`;
   const where = target.destination ?? 'this machine';
-  let remaining = (): Creation[] => [];
+  let remaining = (): Leftover[] => [];
 
   const removeCreations = async (): Promise<string[]> => {
-    const notRemoved = ({ title }: Creation): string => `lab could not remove ${title}; please do that.`;
-    if (await endInTime(keeper)) return remaining().map(notRemoved);
-    const creations = [folderCreation(keeper.folder, where), ...remaining()];
+    if (await endInTime(keeper)) return remaining().flatMap(({ sentences }) => sentences);
+    const creations = [folderCreation(keeper.folder, where), ...remaining().map(({ creation }) => creation)];
     const left = await removeOnNewVisit(access, target, creations);
-    if (left !== undefined) return left.map(notRemoved);
+    if (left !== undefined) return left.flatMap(({ sentences }) => sentences);
     const titles = creations.map(({ title }) => title).join(' and ');
     if (keeper.isOutOfSpace)
       return [`lab could not confirm that it has removed ${titles}; please check that.`];
@@ -64,7 +63,7 @@ export async function visitClient(
   return {
     keeper,
     folderName,
-    prepare: (signal) => prepareClient(target, site, signal),
+    prepare: (signal, announce = () => undefined) => prepareClient(target, { ...site, announce }, signal),
     leave: async () => [
       ...(await removeCreations()),
       ...keeper.stuckPids.map(
@@ -75,12 +74,28 @@ export async function visitClient(
   };
 }
 
+/** Something that may still exist, and what the report says about it. */
+interface Leftover {
+  creation: Creation;
+  sentences: string[];
+}
+
+const notRemoved = (creation: Creation): Leftover => ({
+  creation,
+  sentences: [`lab could not remove ${creation.title}; please do that.`],
+});
+
 /** Returns a function that lists the things whose removal the keeper has not confirmed. */
-function removeAtEnd(keeper: Keeper, creations: readonly Creation[]): () => Creation[] {
-  const confirmations: string[] = [];
+function removeAtEnd(keeper: Keeper, creations: readonly Creation[]): () => Leftover[] {
+  const output: string[] = [];
   const commands = creations.map(({ removal }, n) => `(${removal}) && echo removed ${n}`);
-  keeper.atEnd(commands.join('\n'), { onLine: (line) => void confirmations.push(line) });
-  return () => creations.filter((_, n) => !confirmations.includes(`removed ${n}`));
+  keeper.atEnd(commands.join('\n'), { onLine: (line) => void output.push(line) });
+  return () =>
+    creations.flatMap((creation, n) => {
+      const sentences = creation.leftovers?.(output);
+      if (sentences !== undefined) return sentences.length === 0 ? [] : { creation, sentences };
+      return output.includes(`removed ${n}`) ? [] : notRemoved(creation);
+    });
 }
 
 async function endInTime(keeper: Keeper): Promise<boolean> {
@@ -98,7 +113,7 @@ async function removeOnNewVisit(
   access: Access,
   { destination }: Target,
   creations: Creation[],
-): Promise<Creation[] | undefined> {
+): Promise<Leftover[] | undefined> {
   const signal = AbortSignal.timeout(1000 * marginSeconds);
   const keeper = await startKeeper(access, destination, cleanupSeconds, signal).catch(ignoring(LabError));
   if (keeper === null) return undefined;
@@ -107,5 +122,5 @@ async function removeOnNewVisit(
   if (keeper.isOutOfSpace) return undefined;
   return hasEnded
     ? remaining()
-    : [...remaining(), folderCreation(keeper.folder, destination ?? 'this machine')];
+    : [...remaining(), notRemoved(folderCreation(keeper.folder, destination ?? 'this machine'))];
 }

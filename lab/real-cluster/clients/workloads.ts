@@ -35,6 +35,7 @@ export async function startWriterOn(
   const intervalMs = intervalMsOf(settings);
   const recovery = newRecovery(intervalMs);
   const onLine = (line: string): void => {
+    client.table?.onWriterLine(line);
     const sample = parseSample(line);
     if (sample !== undefined) noteOperation(recovery, sample);
   };

@@ -1,6 +1,7 @@
 import { unescape } from 'node:querystring';
 import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { mysqlStateQueries } from './mysql-state.ts';
 import type { Database, Statements } from './target.ts';
 import { badUrl, endpointOf, parametersOf, type UrlParts } from './url.ts';
 
@@ -22,10 +23,28 @@ const knownOptions = [...fileOptions, 'socket', 'connect-timeout', ...tlsOptions
 /** They override the user's option files. With two `--verbose`, the program prints the answer to a COMMIT. */
 const ownOptions = [
   ...['--batch', '--unbuffered', '--verbose', '--verbose', '--comments', '--connect-timeout=2'],
-  ...['reconnect', 'force', 'column-names', 'table', 'vertical', 'safe-updates'].map(
-    (name) => `--skip-${name}`,
-  ),
+  ...['--column-names', '--delimiter=;'],
+  ...[
+    'reconnect',
+    'force',
+    'table',
+    'vertical',
+    'xml',
+    'html',
+    'quick',
+    'column-type-info',
+    'safe-updates',
+  ].map((name) => `--skip-${name}`),
 ];
+
+const hints = {
+  unknownOption:
+    "MariaDB's client has ssl and ssl-verify-server-cert, and MySQL's has ssl-mode and login-path; lab uses mariadb if that is installed",
+  replica:
+    'name the primary; if two servers replicate from each other, name both, or let the user run SHOW REPLICA STATUS and list the replicas',
+  stoppedReplica:
+    'lab counts a replica as promoted after RESET SLAVE ALL or RESET REPLICA ALL, or if it sees read_only switched off',
+};
 
 /** Reads `mysql://`, and turns it into options. @throws UsageError */
 export function parseMysql({ url, user, hosts, path, query }: UrlParts): Database {
@@ -55,6 +74,10 @@ export function parseMysql({ url, user, hosts, path, query }: UrlParts): Databas
       ? [`--host=${host}`, `--port=${port}`, '--protocol=TCP']
       : [`--host=${host}`],
   );
+  const logins = (program: string): string[] =>
+    (servers.length === 0 ? [[]] : servers).map(
+      (server) => `LC_ALL=C exec ${[program, ...common, ...server].map(shellQuote).join(' ')}`,
+    );
   return {
     kind: 'database',
     url,
@@ -62,33 +85,35 @@ export function parseMysql({ url, user, hosts, path, query }: UrlParts): Databas
     programs: ['mariadb', 'mysql'],
     packages: 'the package mariadb-client, or the client of MySQL',
     passwordFile: mysqlPasswordFile,
-    logins: (program) =>
-      (servers.length === 0 ? [[]] : servers).map(
-        (server) => `LC_ALL=C exec ${[program, ...common, ...server].map(shellQuote).join(' ')}`,
-      ),
+    optionsInUrl: parameters.map(([name]) => name),
+    hints,
+    logins,
+    hosts: (program) => logins(program).map((login, n) => ({ name: hosts[n] ?? 'the server', login })),
+    stateQueries: mysqlStateQueries,
+    schema: () => Promise.resolve(quoted(unescape(path.slice(1)))),
     sql: statementsOn,
   };
 }
 
-function statementsOn(table: string): Statements {
-  const isReadOnly = `(CONCAT(@@global.read_only) NOT IN ('0', 'OFF') OR @@global.innodb_read_only)`;
-  // The name is split, so that two of these queries do not see each other.
-  const isRunning = `info LIKE CONCAT('%${table.replace('_', "', '_")}%')`;
-  const state = `SELECT CASE WHEN ${isReadOnly} THEN 'lab-read-only' WHEN EXISTS
-    (SELECT 1 FROM information_schema.processlist WHERE ${isRunning}) THEN 'lab-busy' ELSE 'lab-ready' END;`;
-  // read_only does not stop an administrator, so this fails in its place, with error 1242. Within a
-  // transaction, a proxy that balances reads stays with the primary.
-  const begin = `START TRANSACTION; SELECT (SELECT 1 UNION ALL SELECT 1 FROM DUAL WHERE ${isReadOnly});`;
-  const drop = `${begin} DROP TABLE IF EXISTS ${table};`;
+/** Any word may stand before the dot of a qualified name, even a reserved one. */
+const quoted = (name: string): string =>
+  /^[a-z_]\w*$/i.test(name) ? name : `\`${name.replaceAll('`', '``')}\``;
+
+function statementsOn(schema: string, name: string): Statements {
+  const table = `${schema}.${name}`;
+  const drop = `DROP TABLE IF EXISTS ${table};`;
   return {
-    state: `START TRANSACTION; ${state} ROLLBACK;`,
+    table,
     check: drop,
-    create: `${begin} CREATE TABLE IF NOT EXISTS ${table} (n BIGINT PRIMARY KEY, record VARCHAR(128) NOT NULL) ENGINE=InnoDB;`,
-    trial: `${begin} INSERT INTO ${table} VALUES (-1, ''); SELECT n FROM ${table}; ROLLBACK;`,
-    commit: `${begin} INSERT INTO ${table} VALUES ({number}, '{record}'); COMMIT /* ${table} */;`,
+    create: `CREATE TABLE IF NOT EXISTS ${table} (n BIGINT PRIMARY KEY, record VARCHAR(128) NOT NULL) ENGINE=InnoDB;`,
+    trial: `INSERT INTO ${table} VALUES (-1, ''); SELECT n FROM ${table}; ROLLBACK;`,
+    // The state is read after the row is written, because a switchover may hold the INSERT until the server is a replica.
+    prepare: `START TRANSACTION; INSERT INTO ${table} VALUES ({number}, '{record}');`,
+    commit: `COMMIT /* ${name} */;`,
     acknowledgement: String.raw`^COMMIT\b.*\n-+\n+Query OK`,
     // The limit overrides sql_select_limit.
-    read: `START TRANSACTION; ${state} SELECT record FROM ${table} LIMIT 4294967295; ROLLBACK;`,
+    read: `SELECT record FROM ${table} LIMIT 4294967295; ROLLBACK;`,
+    count: `SELECT CONCAT('lab-rows ', COUNT(*)) AS lab FROM ${table};`,
     drop,
     noTable: /^ERROR 1146\b/m,
   };

@@ -1,6 +1,9 @@
+import { isIPv6 } from 'node:net';
+import { unescape } from 'node:querystring';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { postgresStateQueries } from './postgres-state.ts';
 import type { Database, Statements } from './target.ts';
-import { badUrl, endpointOf, type UrlParts } from './url.ts';
+import { badUrl, endpointOf, parametersOf, type UrlParts } from './url.ts';
 
 export const postgresPasswordFile = '~/.pgpass';
 
@@ -9,8 +12,13 @@ const environment =
   'LC_ALL=C PGCONNECT_TIMEOUT="${PGCONNECT_TIMEOUT:-2}" PGAPPNAME="${PGAPPNAME:-lab measure}"';
 const options = '--no-psqlrc --no-password --no-align --tuples-only -v ON_ERROR_STOP=1 -v VERBOSITY=verbose';
 
-/** Reads `postgres://`. psql gets the URL as it is. @throws UsageError */
-export function parsePostgres({ url, hosts, path, query }: UrlParts): Database {
+const ofSubscriber =
+  'the database has a subscription; name the publisher, or another database on the same servers';
+const hints = { unknownOption: 'correct the URL', replica: ofSubscriber, stoppedReplica: ofSubscriber };
+
+/** Reads `postgres://`. The writer's psql gets the URL as it is. @throws UsageError */
+export function parsePostgres(parts: UrlParts): Database {
+  const { url, hosts, path, query } = parts;
   // A host may also be the encoded folder of a socket, or only a port.
   const overNetwork = hosts.filter((host) => !/^(?:%2f|:\d+$)/i.test(host));
   const endpoints = overNetwork.flatMap((host) => endpointOf(host, 5432) ?? []);
@@ -31,28 +39,63 @@ export function parsePostgres({ url, hosts, path, query }: UrlParts): Database {
       !query.includes('target_session_attrs=') && {
         findingPrimary: 'add target_session_attrs=read-write to the URL, so that psql looks for the primary',
       }),
-    logins: (program) => [`${environment} exec ${program} ${options} --dbname ${shellQuote(url)}`],
+    optionsInUrl: [],
+    hints,
+    logins: (program) => [loginTo(url, program)],
+    hosts: (program) =>
+      urlsOfHosts(parts).map(({ name, url: own }) => ({ name, login: loginTo(own, program) })),
+    stateQueries: (_version, works) => postgresStateQueries(works),
+    // search_path may differ on the standby.
+    schema: async (run) =>
+      /^lab-schema (.+)$/m.exec(await run("SELECT 'lab-schema ' || quote_ident(current_schema());"))?.[1],
     sql: statementsOn,
   };
 }
 
-function statementsOn(table: string): Statements {
-  // The name is split, so that two of these queries do not see each other.
-  const isRunning = `state = 'active' AND query LIKE '%${table.replace('_', "' || '_")}%'`;
-  const state = `SELECT CASE WHEN current_setting('transaction_read_only') = 'on' THEN 'lab-read-only'
-    WHEN EXISTS (SELECT 1 FROM pg_catalog.pg_stat_activity WHERE ${isRunning}) THEN 'lab-busy' ELSE 'lab-ready' END;`;
+const loginTo = (url: string, program: string): string =>
+  `${environment} exec ${program} ${options} --dbname ${shellQuote(url)}`;
+
+/** Returns a URL for each host. Parameters override what comes before them, and may be lists, too. */
+function urlsOfHosts({ url, hosts, query }: UrlParts): { name: string; url: string }[] {
+  const parameters = new Map(parametersOf(query));
+  const parts = hosts.map((host) => /^\[?(.*?)\]?(?::(\d+))?$/.exec(host) ?? []);
+  const names = parameters.get('host')?.split(',') ?? parts.map(([, name = '']) => unescape(name));
+  const ports = parameters.get('port')?.split(',') ?? parts.map(([, , port = '']) => port);
+  const addresses = parameters.get('hostaddr')?.split(',') ?? [];
+  const length = Math.max(names.length, addresses.length);
+  const nameOf = (n: number, port: string): string => {
+    const host = names[n] ?? addresses[n] ?? '';
+    return (isIPv6(host) ? `[${host}]` : host || 'the server') + (port && `:${port}`);
+  };
+  if (length < 2) return [{ name: nameOf(0, ports[0] ?? ''), url }];
+  return Array.from({ length }, (_, n) => {
+    const port = ports[ports.length === 1 ? 0 : n];
+    const own = { host: names[n], hostaddr: addresses[n], port, target_session_attrs: 'any' };
+    const overrides = Object.entries(own).flatMap(([name, value]) =>
+      value === undefined ? [] : `${name}=${encodeURIComponent(value)}`,
+    );
+    const start = query === '' ? `${url}?` : url.replace(/(?<![?&])$/, '&');
+    return { name: nameOf(n, port ?? ''), url: start + overrides.join('&') };
+  });
+}
+
+function statementsOn(schema: string, name: string): Statements {
+  const table = `${schema}.${name}`;
   const create = `CREATE TABLE IF NOT EXISTS ${table} (n bigint PRIMARY KEY, record text NOT NULL);`;
   // A subscriber stops at the first row of a table that it does not have.
-  const published = `SELECT 'lab-published' FROM pg_catalog.pg_publication_tables WHERE tablename = '${table}';`;
+  const published = `SELECT 'lab-published' FROM pg_catalog.pg_publication_tables WHERE tablename = '${name}';`;
   return {
-    state,
+    table,
     check: `BEGIN; ${create} ${published} ROLLBACK;`,
     create,
     trial: `BEGIN; INSERT INTO ${table} VALUES (-1, ''); SELECT n FROM ${table}; ROLLBACK;`,
+    // A primary cannot become a standby without a restart, so no transaction is needed.
+    prepare: '',
     commit: `INSERT INTO ${table} VALUES ({number}, '{record}');`,
     acknowledgement: '^INSERT 0 1$',
     // After a write, a pooler that balances reads stays with the primary.
-    read: `BEGIN; ${state} DELETE FROM ${table} WHERE false; SELECT record FROM ${table}; ROLLBACK;`,
+    read: `BEGIN; DELETE FROM ${table} WHERE false; SELECT record FROM ${table}; ROLLBACK;`,
+    count: `SELECT 'lab-rows ' || count(*) FROM ${table};`,
     drop: `DROP TABLE IF EXISTS ${table};`,
     noTable: /\b42P01:/,
   };

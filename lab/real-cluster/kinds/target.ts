@@ -1,6 +1,6 @@
 /** What one client measures. */
 export type Target = Place & {
-  /** As the user wrote it. */
+  /** As the user wrote it, but for the hidden values of a URL. */
   text: string;
   /** The client's name in the record. */
   client: string;
@@ -31,6 +31,7 @@ export interface Address extends Endpoint {
 /** A database, and how its own client program talks to it. */
 export interface Database {
   kind: 'database';
+  /** As messages show it. */
   url: string;
   endpoints: Endpoint[];
   /** The names that the program may have, and what to install. */
@@ -39,28 +40,60 @@ export interface Database {
   passwordFile: string;
   /** What to change if the URL names several servers, but the program does not look for the primary. */
   findingPrimary?: string;
-  /** Returns a shell command for each server to try. It runs the SQL on its input, and ends at an error. */
+  /** The options of the program that the URL sets. */
+  optionsInUrl: string[];
+  /** What to do if the program lacks one of them, or if the server is a writable replica. */
+  hints: { unknownOption: string; replica: string; stoppedReplica: string };
+  /** Returns the shell commands that the writer tries. Each runs the SQL on its input, and ends at an error. */
   logins: (program: string) => string[];
-  sql: (table: string) => Statements;
+  /** Returns such a command for each host of the URL, which reaches it whatever its role is. */
+  hosts: (program: string) => Host[];
+  /** @param works returns true if some SQL succeeds on every host that is up */
+  stateQueries: (version: string, works: (sql: string) => Promise<boolean>) => Promise<StateQueries>;
+  /** Returns the schema for lab's table, quoted for SQL. @param run returns the output of SQL on the primary */
+  schema: (run: (sql: string) => Promise<string>) => Promise<string | undefined>;
+  sql: (schema: string, name: string) => Statements;
 }
 
-/** The SQL for lab's table. None of it changes a server that is read-only. */
-export interface Statements {
-  /** Prints `lab-read-only`, `lab-busy` if a statement on the table is still running, or else `lab-ready`. */
+export interface Host {
+  /** As in the URL. */
+  name: string;
+  login: string;
+}
+
+/** The SQL that makes a server print its state, in the form that database-server.pl reads. */
+export interface StateQueries {
   state: string;
+  /** With what is only needed before the drill: the servers that replicate from it. */
+  survey: string;
+  /** For use between `prepare` and `commit`. */
+  inCommit: string;
+  /** With `busy`, which says that a statement on the table is still running. */
+  atLogin: (name: string) => string;
+  /** Set if the user may not see the state of the replication. If that is essential, there is no other way. */
+  lackingRight: { grant: string; isEssential: boolean } | undefined;
+}
+
+/** The SQL for lab's table. It runs after that for the state, on the same connection. */
+export interface Statements {
+  /** Its name, with the schema. */
+  table: string;
   /** Fails if the table could not be removed again. Prints `lab-published` if it must not be created. */
   check: string;
   create: string;
   /** Fails if a right on the table is missing. It leaves no row. */
   trial: string;
-  /** Commits the row `{number}` with the text `{record}`. */
+  /** These two commit the row `{number}` with the text `{record}`. The first alone leaves nothing behind. */
+  prepare: string;
   commit: string;
   /** A pattern in Perl for what the program prints once the server has acknowledged that. */
   acknowledgement: string;
-  /** Prints the state, and then the text of each row. */
+  /** Prints the text of each row. */
   read: string;
+  /** Prints `lab-rows <count>`. */
+  count: string;
   drop: string;
-  /** Matches the error of a server that does not have the table. */
+  /** Matches the error of a server that does not have the table, in Perl too. */
   noTable: RegExp;
 }
 

@@ -41,6 +41,7 @@ export function cautionsOf(seen: Observations, events: readonly TimelineEvent[])
     ...mountCautions(seen.clients),
     ...unsteadyCautions(seen),
     ...seen.clients.flatMap((client) => standbyCautions(client, seen)),
+    ...seen.clients.flatMap(({ table }) => table?.cautions() ?? []),
     ...outputCautions(seen.command, seen.clientOutputFile),
     ...servers.flatMap((server) => serverCautions(server, events)),
     ...unknownServerCautions(servers, events),
@@ -147,6 +148,8 @@ export function notCheckedOf({ readers, servers, clients }: Observations): Measu
     .filter(({ target }) => target.kind === 'address')
     .map(({ target }) => target.text);
   const unfollowed = clients.filter(({ address = '' }) => isIPv6(address)).map(({ address }) => address);
+  const asksServers = clients.every(({ table }) => table !== undefined);
+  const needsServers = asksServers ? 'why it took so long' : 'who took over, and why it took so long';
   return [
     ...(connecting.length > 0
       ? [{ what: `data at ${connecting.join(', ')}`, why: 'lab only connected' }]
@@ -155,7 +158,7 @@ export function notCheckedOf({ readers, servers, clients }: Observations): Measu
     ...(hasServers && unfollowed.length > 0
       ? [{ what: `who held ${[...new Set(unfollowed)].join(', ')}`, why: 'lab follows only IPv4 on servers' }]
       : []),
-    ...(hasServers ? [] : [{ what: 'who took over, and why it took so long', why: 'that needs --server' }]),
+    ...(hasServers ? [] : [{ what: needsServers, why: 'that needs --server' }]),
     {
       what: 'the replicas, and whether two servers were active unseen',
       why: "lab does not read the servers' disks",

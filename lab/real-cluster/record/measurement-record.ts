@@ -3,6 +3,7 @@ import type { WriterData } from '../../probe.ts';
 import type { ClusterFacts, ServiceFacts } from '../../results/cluster/cluster-facts.ts';
 import { isOwnClient, ownClientWorkload } from '../../results/clients/own-client.ts';
 import { commandSettings } from '../../results/command-settings.ts';
+import { confirmedTakeovers } from '../../results/clients/who-answered.ts';
 import { notableLines } from '../../software/run-logs.ts';
 import type { Period, TimelineEvent } from '../../results/events/timeline.ts';
 import { measurementScenario, type Measurement, type SeenTakeover } from '../../results/measurement.ts';
@@ -52,13 +53,15 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
   const outages = outagesIn(data, measured);
   const { seen: takeovers, doubtful } = takeoversOf(tenures, { beganMs, acknowledgedMs, outages, events });
   const cautions = [...holderCautions(shared, doubtful), ...cautionsOf(seen, events)];
-  const windows = data.length === 0 ? [] : windowsOf(data, measured, takeovers, request.maxStallSeconds);
+  const measurement = measurementOf(seen, takeovers, cautions);
+  const confirmed = confirmedTakeovers({ measurement });
+  const windows = data.length === 0 ? [] : windowsOf(data, measured, confirmed, request.maxStallSeconds);
   const settings = settingsOf(seen);
   const files = logFilesOf(seen);
   const facts: RunRecord = {
     ...identityOf(seen),
     cluster: clusterFactsOf(seen, settings, events, outages),
-    measurement: measurementOf(seen, takeovers, cautions),
+    measurement,
     verdict: 'unknown',
     broken: data.length === 0 ? lostSentence(seen) : null,
     durationMs,
@@ -202,15 +205,16 @@ function servicesOf({ clients, callers }: Observations, events: readonly Timelin
 }
 
 function measurementOf(seen: Observations, takeovers: SeenTakeover[], cautions: string[]): Measurement {
-  const { request, clients, command, endedBy, leftovers, lost } = seen;
+  const { request, clients, command, endedBy, cutShortBy, leftovers, lost } = seen;
   const targets = clients.map(({ name, target, folder, table }) => {
     const { type = '', source = '', options = [] } = folder?.mount ?? {};
     const whyLost = lost.get(name);
+    const written = seen.data.find(({ client }) => client === name);
     return {
       target: target.text,
       client: name,
       ...(target.kind === 'folder' && { path: target.path }),
-      ...(table && { table: table.name }),
+      ...(table && { table: table.name, database: table.servers(written, seen.beganMs) }),
       ...(folder && { mount: { type, source, options: withoutSecrets(options.join(',')) } }),
       ...(whyLost !== undefined && { whyLost }),
     };
@@ -223,6 +227,7 @@ function measurementOf(seen: Observations, takeovers: SeenTakeover[], cautions: 
     servers: [...request.servers],
     command,
     endedBy,
+    ...(cutShortBy !== undefined && { cutShortBy }),
     takeovers,
     cautions,
     notChecked: notCheckedOf(seen),

@@ -9,6 +9,7 @@ export interface Observations
   /** When the operator was told to begin, on the clock of the run. */
   beganMs: number;
   endedBy: EndReason;
+  cutShortBy: string | undefined;
   command: FaultCommand | null;
   /** The private file with the output of the user's own client, if a call has failed with any. */
   clientOutputFile: string | undefined;

@@ -1,9 +1,7 @@
 import { highest, sum } from '../figures.ts';
 import { hasLoss, lossOf, maxStallIn, writesData, type ClientResult, type RunRecord } from '../record.ts';
-import { longestGapMs } from './applications.ts';
+import { drillStallsOf } from './drill-stalls.ts';
 import { independentReads, unreadReplicas, whyUnchecked } from './missing-writes.ts';
-import { ownClientName } from './own-client.ts';
-import { gapsOfRun } from './stalls-outside-windows.ts';
 
 /** A recovery time or a recovery point. */
 export interface Figure {
@@ -29,40 +27,38 @@ function attainmentOf(figure: Figure | undefined, objectiveSeconds: number | und
   return { figure, objectiveSeconds, isMet: figure.isLowerBound ? undefined : true };
 }
 
-/** A drill in which nothing happened must not count as one with perfect figures. */
+/** A drill without a failover must not count as one with perfect figures. */
 const hasNoFailover = ({ checks }: RunRecord): boolean =>
   checks.some(({ name, verdict }) => name === 'failover-seen' && verdict === 'unknown');
 
 const lostClientsOf = ({ measurement }: RunRecord) =>
   measurement?.targets.filter(({ whyLost }) => whyLost !== undefined) ?? [];
 
+const isCutShort = ({ measurement }: RunRecord): boolean => measurement?.cutShortBy !== undefined;
+
 /** Returns the recovery time of a judged measurement: the longest stall of any client. */
 export function recoveryTimeOf(record: RunRecord): Attainment {
-  const stalls = [
-    ...record.windows.flatMap((window) => window.stalls),
-    ...gapsOfRun(record),
-    ...unlistedCallStalls(record),
-  ];
-  const longest = hasNoFailover(record) ? undefined : highest(stalls, ({ seconds }) => seconds);
-  const isLowerBound = stalls.some(({ open }) => open) || lostClientsOf(record).length > 0;
-  return attainmentOf(longest && { seconds: longest.seconds, isLowerBound }, maxStallIn(record));
-}
-
-/** The user's own client is not among the clients before version 18, or if it failed before the fault. */
-function unlistedCallStalls({ applications = [], clients }: RunRecord): { seconds: number; open: boolean }[] {
-  return applications
-    .filter(({ client }) => clients.every(({ name }) => name !== ownClientName(client)))
-    .map((each) => ({
-      seconds: Math.max(0, Math.round(longestGapMs(each) - each.samples.intervalMs) / 1000),
-      open: each.isBack !== true,
-    }));
+  const stalls = drillStallsOf(record);
+  const longest = highest(stalls, ({ seconds }) => seconds);
+  const isLowerBound =
+    stalls.some(({ open }) => open) || lostClientsOf(record).length > 0 || isCutShort(record);
+  const time = attainmentOf(longest && { seconds: longest.seconds, isLowerBound }, maxStallIn(record));
+  return hasNoFailover(record) && time.isMet !== false
+    ? attainmentOf(undefined, time.objectiveSeconds)
+    : time;
 }
 
 /** Returns the recovery point of a judged measurement. It has no figure if no client writes data. */
 export function recoveryPointOf(record: RunRecord): Attainment {
-  const figure = hasNoFailover(record) && !hasLoss(record.clients) ? undefined : lostTimeOf(record);
-  return attainmentOf(figure, record.measurement?.rpoSeconds);
+  const lost = hasNoFailover(record) && !hasLoss(record.clients) ? undefined : lostTimeOf(record);
+  const figure = lost && { ...lost, isLowerBound: lost.isLowerBound || isCutShort(record) };
+  const point = attainmentOf(figure, record.measurement?.rpoSeconds);
+  return point.objectiveSeconds !== undefined && hasDamage(record) ? { ...point, isMet: false } : point;
 }
+
+/** No objective allows damaged data. */
+export const hasDamage = ({ clients }: RunRecord): boolean =>
+  clients.some(({ damaged }) => (damaged ?? 0) > 0);
 
 /** Returns the seconds of acknowledged writes that the worst client has lost; undefined if that is not known. */
 export function lostTimeOf(record: RunRecord): Figure | undefined {

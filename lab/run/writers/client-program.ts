@@ -1,6 +1,12 @@
 import { guestProgram } from '../../util/programs/guest-program.ts';
 
 const requestFiles = ['http-request.pl', 'address-page.pl', 'address-request.pl'] as const;
+const databaseToolFiles = [
+  'tool-common.pl',
+  'attempts.pl',
+  'database-server.pl',
+  'database-hosts.pl',
+] as const;
 
 /** The programs that run on clients, each with the Perl files that are concatenated to build it. */
 export const clientPrograms = {
@@ -9,7 +15,9 @@ export const clientPrograms = {
   'sql-writer': ['common.pl', 'sql-writer.pl', 'write-loop.pl'],
   'connection-probe': ['common.pl', 'http-request.pl', 'connection-probe.pl', 'write-loop.pl'],
   'address-probe': ['common.pl', 'attempts.pl', ...requestFiles, 'address-probe.pl', 'write-loop.pl'],
-  'commit-writer': ['common.pl', 'attempts.pl', 'commit-writer.pl', 'write-loop.pl'],
+  'commit-writer': ['common.pl', 'attempts.pl', 'database-server.pl', 'commit-writer.pl', 'write-loop.pl'],
+  'ask-database': [...databaseToolFiles, 'ask-database.pl'],
+  'drop-table': [...databaseToolFiles, 'drop-table.pl'],
   application: ['common.pl', 'application.pl'],
   'lock-holder': ['common.pl', 'lock-common.pl', 'lock-holder.pl'],
   'lock-contender': ['common.pl', 'lock-common.pl', 'lock-contender.pl'],

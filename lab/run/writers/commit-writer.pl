@@ -1,24 +1,32 @@
 # Commits each record as a row, through the database's own client program, which stays connected. A commit is acknowledged when that
 # program prints the server's answer.
 #
-# Its own arguments: the SQL that prints the state of a server (lab-ready, lab-busy or lab-read-only), the SQL that creates the
-# table, the SQL that commits row {number} with the text {record}, a pattern for the answer to it, and for each server the shell
-# command that logs in.
+# Its own arguments: what is known of the servers (database-server.pl); the SQL that prints the state of a server at a login; the SQL
+# that creates the table; the SQL that prepares row {number} with the text {record}, and prints the state again; the SQL that commits
+# the row; a pattern for the answer to it; and for each server the shell command that logs in.
 #
-# A commit has no time limit. Once it is late, the writer also logs in again, and gives the commit up if that reaches a server that is
-# ready. A server on which the commit still waits is busy, so no more than one connection ever hangs there.
+# A row is committed only if the server has just said that it is a primary, so neither a demotion nor a pooler can mislead the writer.
+#
+# A commit has no time limit. Once it is late, the writer also logs in again, and gives the commit up if that reaches a primary that
+# is not busy with it.
+#
+# Besides its operations, it prints "P <number> <server>" for the first commit on each server, "X <server>" for a writable server that
+# it avoids, and "U <number>" for a commit that it has sent without getting an answer.
 
-my ($state_sql, $create_sql, $commit_sql, $acknowledgement, @commands) = @further;
-my ($late_ms, $login_limit_ms, $most_logins) = (1e3, 30e3, 24);
-my @servers = map { { command => $_, next_login => 0, unanswered => 0 } } @commands;
-my ($session, @logins, $lacks_table);
-my ($turn, $next_login) = (0, 0);
+my ($known, $login_sql, $create_sql, $prepare_sql, $commit_sql, $acknowledgement, @commands) = @further;
+my ($late_ms, $login_limit_ms, $most_logins, $head_start_ms) = (1e3, 30e3, 24, 500);
+my ($first_patience_ms, $most_patience_ms) = (2e3, 10e3);
+my @hosts = map { { command => $_, next_login => 0, unanswered => 0 } } @commands;
+my ($session, @logins, $lacks_table, $favourite, %avoided);
+my ($turn, $next_login, $favoured_until) = (0, 0, 0);
+my ($last_process, $last_commit) = ('', now());
+remember($known);
 
 # The first match wins. PostgreSQL's errors have an SQLSTATE, and those of MySQL a number.
 my @errors = (
-  [EROFS => qr/^lab-read-only$|\b25006:|is read-only|hot standby mode|^ERROR (?:1242|1290|1792|1836)\b/m],
+  [EROFS => qr/\b25006:|is read-only|hot standby mode|^ERROR (?:1290|1792|1836)\b/m],
   [ENOENT => qr/\b42P01:|^ERROR 1146\b/m],
-  [EAGAIN => qr/^lab-busy$|the database system is|too many|^ERROR (?:1040|1047)\b/m],
+  [EAGAIN => qr/the database system is|too many|^ERROR (?:1040|1047)\b/m],
   [EACCES => qr/\b42501:|authentication failed|no password|pg_hba\.conf|^ERROR (?:1044|1045|1129|1130|1142)\b/m],
   [ECERT => qr/certificate/],
   [ENONAME => qr/could not translate host name|^ERROR 2005\b/m],
@@ -28,39 +36,75 @@ my @errors = (
   [ECONNRESET => qr/closed the connection|to server was lost|\b57P0[12]:|^ERROR (?:1053|1927|2006|2013|2026)\b/m],
 );
 
+my %error_of_role = ('read-only' => 'EROFS', replica => 'EREPLICA', 'stopped-replica' => 'EREPLICA', outsider => 'EAGAIN');
+
 sub error_in {
   my ($text) = @_;
   my ($error) = grep { $text =~ $_->[1] } @errors;
   return $error ? $error->[0] : 'EIO';
 }
 
-sub log_in {
-  my ($server) = @_;
-  my $login = start_attempt(sub { exec '/bin/sh', '-c', $server->{command} });
-  syswrite $login->{input}, "$state_sql\n";
-  push @logins, { %$login, server => $server };
+# Returns the server once it has answered on a connection.
+sub server_on {
+  my ($connection) = @_;
+  return $connection->{server} if $connection->{server};
+  my $server = server_in($connection->{text}) // return undef;
+  decide_roles($server);
+  my $is_avoided = $server->{role} =~ /replica/ && !$avoided{"$server->{process} $server->{role}"}++;
+  print 'X ', line_of($server), "\n" if $is_avoided;
+  return $connection->{server} = $server;
 }
 
-# Starts the next login if it is due. The servers take turns.
+sub refusal_of { $error_of_role{ $_[0]{role} } // ($_[0]{busy} ? 'EAGAIN' : undef) }
+
+sub log_in {
+  my ($host) = @_;
+  my $login = start_attempt(sub { exec '/bin/sh', '-c', $host->{command} });
+  syswrite $login->{input}, "$login_sql\n";
+  push @logins, { %$login, host => $host };
+}
+
+sub end_login {
+  my ($login) = @_;
+  @logins = grep { $_ != $login } @logins;
+  end_attempts($login);
+}
+
+# A paused pooler accepts logins, and answers none of them. PgBouncer does not even notice that they are closed, so they must not use
+# up its slots. But a pooler may also have passed them to a dead server. So the oldest stays, and the newest is replaced ever more slowly.
+sub has_room {
+  my ($host) = @_;
+  my ($oldest, @later) = grep { $_->{host} == $host && $_->{text} =~ /^lab-connected$/m } @logins;
+  if (!$oldest) { delete $host->{queue}; return 1 }
+  my $queue = $host->{queue} //= { since => $oldest->{started}, patience => $first_patience_ms };
+  return 0 if now() - $queue->{since} < $queue->{patience};
+  my $patience = 2 * $queue->{patience};
+  $host->{queue} = { since => now(), patience => $patience < $most_patience_ms ? $patience : $most_patience_ms };
+  end_login($_) for @later;
+  return 1;
+}
+
+# Starts the next login if it is due. The hosts take turns.
 sub log_in_again {
   return if now() < $next_login or @logins >= $most_logins;
-  $next_login = now() + $attempt_every_ms / @servers;
-  my $server = $servers[$turn++ % @servers];
-  return if now() < $server->{next_login};
+  $next_login = now() + $attempt_every_ms / @hosts;
+  my $host = now() < $favoured_until ? $favourite : $hosts[$turn++ % @hosts];
+  return if now() < $host->{next_login} or !has_room($host);
   # MySQL blocks a host after 100 broken handshakes in a row (max_connect_errors), and a frozen server counts them when it wakes up.
-  $server->{next_login} = now() + (now() - $server->{silent_since}) / 10 if $server->{unanswered} >= 40;
-  log_in($server);
+  $host->{next_login} = now() + (now() - $host->{silent_since}) / 10 if $host->{unanswered} >= 40;
+  log_in($host);
 }
 
-sub is_ready { $_[0]{text} =~ /^lab-ready$/m && !$_[0]{has_ended} }
-sub has_failed { $_[0]{has_ended} || $_[0]{text} =~ /^lab-(?:busy|read-only)$/m || now() - $_[0]{started} > $login_limit_ms }
+sub is_ready { !$_[0]{has_ended} && server_on($_[0]) && !refusal_of($_[0]{server}) }
+sub has_failed { $_[0]{has_ended} || $_[0]{server} || now() - $_[0]{started} > $login_limit_ms }
 
 sub end_logins {
   end_attempts(splice @logins);
-  $_->{unanswered} = $_->{next_login} = 0 for @servers;
+  $_->{unanswered} = $_->{next_login} = 0 for @hosts;
 }
 
-# Waits briefly for the logins, and for a late commit. Returns a login that is ready, or else undef and the error of one that failed.
+# Waits briefly for the logins, and for a late commit. Returns a login that is ready, or else undef, the error of one that failed,
+# and its server.
 sub follow_logins {
   read_attempts(20, @logins, $session // ());
   if (my ($ready) = grep { is_ready($_) } @logins) {
@@ -69,20 +113,59 @@ sub follow_logins {
     return $ready;
   }
   my ($failed) = grep { has_failed($_) } @logins or return;
-  @logins = grep { $_ != $failed } @logins;
-  end_attempts($failed);
-  my ($server, $text) = @$failed{qw(server text)};
-  $server->{silent_since} = $failed->{started} unless $server->{unanswered};
-  $server->{unanswered} = $text =~ /initial communication packet.*\b110\b/ ? $server->{unanswered} + 1 : 0;
-  return (undef, $failed->{has_ended} || $text =~ /^lab-/m ? error_in($text) : 'ETIMEDOUT');
+  end_login($failed);
+  $favoured_until = 0;
+  my ($host, $text, $server) = @$failed{qw(host text server)};
+  $host->{silent_since} = $failed->{started} unless $host->{unanswered};
+  $host->{unanswered} = $text =~ /initial communication packet.*\b110\b/ ? $host->{unanswered} + 1 : 0;
+  return (undef, $server && refusal_of($server) || ($failed->{has_ended} ? error_in($text) : 'ETIMEDOUT'), $server);
 }
 
+# In a cluster of several primaries, a connection that was only closed must not look like a takeover. So its host gets a head start.
 sub replace_session {
   my ($next, $error) = @_;
+  ($favourite, $favoured_until) = ($session->{host}, now() + $head_start_ms);
   end_attempts($session);
   $session = $next;
   $lacks_table = 1 if $error eq 'ENOENT';
   return error_named($error);
+}
+
+# Sends SQL, and waits until a function finds its answer. Returns 0, or the error for which the session was given up.
+sub await_answer {
+  my ($sql, $late_at, $has_answer) = @_;
+  $session->{text} = '';
+  syswrite $session->{input}, "$sql\n";
+  my ($next, $error, $other);
+  until ($has_answer->()) {
+    return replace_session($next, error_in($session->{text})) if $session->{has_ended};
+    return replace_session($next, 'ETIMEDOUT') if $next;
+    # A commit that waits for a lock would go through after the demotion of its server.
+    my $is_demoted = $other && $other->{role} ne 'primary' && $other->{process} eq $last_process;
+    return replace_session(undef, $error) if $is_demoted;
+    if (now() < $late_at) { read_attempts($late_at - now(), $session) }
+    else { log_in_again(); ($next, $error, $other) = follow_logins() }
+  }
+  end_attempts($next // ());
+  end_logins();
+  return 0;
+}
+
+# Returns the hardware address with which a neighbour answers, unless several machines may have it, as in VRRP and on Azure.
+sub mac_of {
+  my ($address) = $_[0] =~ /^([\d.]+):/ or return '';
+  open my $table, '<', '/proc/net/arp' or return '';
+  my ($mac) = map { /^\Q$address\E +\S+ +0x[26] +(\S+)/ } <$table>;
+  return !$mac || $mac =~ /^(?:00:00:5e:00:|12:34:56:78:9a:bc)/ ? '' : $mac;
+}
+
+sub note_commit {
+  my ($n, $server) = @_;
+  if ($server->{process} ne $last_process) {
+    my $more = { mac => mac_of($server->{address}), since_commit => int((now() - $last_commit) / 1e3) };
+    print "P $n ", line_of({ %$server, %$more }), "\n";
+  }
+  ($last_process, $last_commit) = ($server->{process}, now());
 }
 
 sub operate {
@@ -94,27 +177,24 @@ sub operate {
   }
   chomp $record;
   my %values = (number => $n, record => $record);
-  (my $sql = $commit_sql) =~ s/\{(number|record)\}/$values{$1}/g;
-  $session->{text} = '';
+  my ($prepare, $commit) = map { s/\{(number|record)\}/$values{$1}/gr } $prepare_sql, $commit_sql;
   # A standby that was far behind takes over without the table.
-  syswrite $session->{input}, $lacks_table ? "$create_sql\n$sql\n" : "$sql\n";
+  $prepare = "$create_sql\n$prepare" if $lacks_table;
   my $late_at = now() + $late_ms;
-  my $next;
-  until ($session->{text} =~ /$acknowledgement/m) {
-    return replace_session($next, error_in($session->{text})) if $session->{has_ended};
-    return replace_session($next, 'ETIMEDOUT') if $next;
-    if (now() < $late_at) { read_attempts($late_at - now(), $session) }
-    else { log_in_again(); ($next) = follow_logins() }
-  }
-  end_attempts($next // ());
-  end_logins();
-  $lacks_table = 0;
-  return 0;
+  undef $session->{server};
+  my $error = await_answer($prepare, $late_at, sub { server_on($session) });
+  return $error if $error;
+  my $server = $session->{server};
+  return replace_session(undef, refusal_of($server)) if refusal_of($server);
+  $error = await_answer($commit, $late_at, sub { $session->{text} =~ /$acknowledgement/m });
+  if ($error) { print "U $n\n" }
+  else { note_commit($n, $server); $lacks_table = 0 }
+  return $error;
 }
 
-# At the start, the servers are tried in their order.
-for my $server (@servers) {
-  log_in($server);
+# At the start, the hosts are tried in their order.
+for my $host (@hosts) {
+  log_in($host);
   ($session) = follow_logins() while @logins;
   last if $session;
 }

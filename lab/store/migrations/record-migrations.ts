@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { noClusterFacts } from '../../results/cluster/cluster-facts.ts';
 
-const OlderRecord = z.looseObject({ schema: z.int().min(1).max(17) });
+const OlderRecord = z.looseObject({ schema: z.int().min(1).max(18) });
 
 /**
  * Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of
@@ -59,6 +59,7 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
  * 17: `restsOn`, `twin.timers`, and `reliances` of stand-ins.
  * 18: `direction` of effects, which older-effects.ts derives; `rpoSeconds` of a measurement, and `path` and
  * `table` of its targets; `healthyLogs`, and three topics of inspections.
+ * 19: `cutShortBy` of a measurement, and `database` of its targets. older-calls.ts corrects an interval.
  */
 export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;

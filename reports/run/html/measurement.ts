@@ -1,5 +1,11 @@
 import { recoveryPointOf, recoveryTimeOf } from '../../../lab/results/clients/objectives.ts';
-import type { EndReason, FaultCommand, Measurement } from '../../../lab/results/measurement.ts';
+import { databasesOf } from '../../../lab/results/clients/who-answered.ts';
+import type {
+  DatabaseServers,
+  EndReason,
+  FaultCommand,
+  Measurement,
+} from '../../../lab/results/measurement.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { moment } from '../../shared/figures.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
@@ -21,7 +27,7 @@ const endInWords: Readonly<Record<EndReason, string>> = {
 export function measurementSection(record: RunRecord): Html {
   const { measurement, startedAt } = record;
   if (measurement === undefined) return h``;
-  const { name, note, targets, servers, command, endedBy } = measurement;
+  const { name, note, targets, servers, command, endedBy, cutShortBy } = measurement;
   const time = recoveryTimeOf(record);
   const point = recoveryPointOf(record);
   const hasData = targets.some(({ mount, table }) => (mount ?? table) !== undefined);
@@ -35,7 +41,8 @@ export function measurementSection(record: RunRecord): Html {
     ['Recovery point', hasData ? attainedInWords(point) : null],
     ['Recovery point objective (RPO)', hasData ? objectiveInWords(point) : null],
     ['Servers', servers.map(({ destination }) => destination).join(', ') || 'none were followed'],
-    ['Ended', endInWords[endedBy]],
+    ...databasesOf(record).flatMap(databaseFacts),
+    ['Ended', cutShortBy === undefined ? endInWords[endedBy] : `early, by ${cutShortBy}`],
   ];
   const targetRows = targets.map((each) => [
     each.client,
@@ -47,6 +54,19 @@ export function measurementSection(record: RunRecord): Html {
   return h`<section aria-labelledby="measurement"><h2 id="measurement">What was measured</h2>
 ${table('The measurement', ['What', 'Value'], givenFacts)}
 ${table('Targets', ['Client', 'Target', 'Storage', 'Options'], targetRows, { stacked: true })}</section>`;
+}
+
+function databaseFacts({ answering, hosts }: DatabaseServers): [string, Content][] {
+  const servers = answering.map(
+    ({ name, identity, fromMs }) => `${name} (${identity}) from ${moment(fromMs)}`,
+  );
+  return [
+    ['Commits went to', servers.join(', then ')],
+    ...hosts.map(({ host, before, after }): [string, Content] => [
+      `Role of ${host}`,
+      `before: ${before ?? 'no answer'}; after: ${after ?? 'no answer'}`,
+    ]),
+  ];
 }
 
 function storageInWords({ mount, table }: Measurement['targets'][number]): string {

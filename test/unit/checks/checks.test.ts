@@ -10,7 +10,13 @@ const checksFolder = new URL('../../../lab/checks/', import.meta.url);
 const casesFolder = new URL('./cases/', import.meta.url);
 
 /** Checks that can say `unknown` at worst: they judge the rig, or whether there was anything to judge. */
-const neverFailing = ['clients-followed', 'failover-seen', 'measurement-sound', 'two-active-seen'];
+const neverFailing = [
+  'clients-followed',
+  'failover-seen',
+  'measurement-sound',
+  'not-cut-short',
+  'two-active-seen',
+];
 
 async function load(folder: URL, file: string): Promise<unknown[]> {
   return Object.values((await import(new URL(file, folder).href)) as Record<string, unknown>);

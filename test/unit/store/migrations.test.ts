@@ -102,6 +102,7 @@ const known: Record<
     loss: 0,
   },
   'schema-17-lost-lock': { schema: 17, verdict: 'fail', judgedNow: 'fail', stalls: [26.857, 0.016], loss: 0 },
+  'schema-18-cold-client': { schema: 18, verdict: 'fail', judgedNow: 'fail', stalls: [4.516], loss: null },
 };
 
 describe('records of older releases', () => {

@@ -1,4 +1,5 @@
-import { exampleMeasurement } from '../../../fixtures/measurement.ts';
+import type { Measurement } from '../../../../lab/results/measurement.ts';
+import { databaseMeasurement, exampleMeasurement } from '../../../fixtures/measurement.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { columns, openLoopSamples } from '../../../fixtures/samples.ts';
 import { withClients, type CheckCases } from '../check-cases.ts';
@@ -8,6 +9,11 @@ const undisturbed = withClients(() => ({ samples }));
 const failedEarly = { ...samples, error: samples.error.with(3, 'EIO') };
 const command = { text: 'shh nfs1 reboot', startedMs: 5000, endedMs: 5010, status: 127, output: [] };
 const takeovers = [{ from: 'nfs01', to: 'nfs02', atMs: 9000 }];
+const stalled = (measurement: Measurement) => exampleRecord({ measurement });
+const heldBy = (...nodes: string[]) => ({
+  ...stalled(exampleMeasurement()),
+  tenures: nodes.map((node, n) => ({ of: 'address' as const, node, fromMs: 10_000 * n, toMs: 1e6 })),
+});
 
 export const cases: CheckCases = {
   passes: [
@@ -16,6 +22,26 @@ export const cases: CheckCases = {
       what: 'a takeover that no client noticed',
       record: { ...undisturbed, measurement: exampleMeasurement({ takeovers }) },
     },
+    {
+      what: 'a stall after a command whose last line was misspelt',
+      record: stalled(exampleMeasurement({ command })),
+    },
+    { what: 'a new primary', record: stalled(databaseMeasurement([['db2', 'takeover']])) },
+    {
+      what: 'a failover and a failback',
+      record: stalled(
+        databaseMeasurement([
+          ['db2', 'takeover'],
+          ['db1', 'takeover'],
+        ]),
+      ),
+    },
+    { what: 'a disk that may have moved', record: stalled(databaseMeasurement([['db1', 'unclear']])) },
+    {
+      what: 'the same database behind a proxy that was taken over',
+      record: stalled({ ...databaseMeasurement([]), takeovers }),
+    },
+    { what: 'a second holder of the address', record: heldBy('nfs01', 'nfs02') },
   ],
   condemns: [],
   leavesUnknown: [
@@ -24,9 +50,13 @@ export const cases: CheckCases = {
       what: 'an error before the start',
       record: withClients(() => ({ samples: failedEarly, errors: { EIO: 1 } })),
     },
+    { what: 'a misspelt command', record: { ...undisturbed, measurement: exampleMeasurement({ command }) } },
+    { what: 'a stall of the same database', record: stalled(databaseMeasurement([])) },
+    { what: 'a restart', record: stalled(databaseMeasurement([['db1', 'restart']])) },
     {
-      what: 'a stall after a misspelt command',
-      record: exampleRecord({ measurement: exampleMeasurement({ command }) }),
+      what: 'a restart without a promotion',
+      record: stalled(databaseMeasurement([['db1', 'no-promotion']])),
     },
+    { what: 'a stall of the server that kept the address', record: heldBy('nfs01') },
   ],
 };

@@ -1,0 +1,193 @@
+import type { WriterData } from '../../probe.ts';
+import type { DatabaseServers } from '../../results/measurement.ts';
+import { round } from '../../run/observe/journal.ts';
+import { formatRecord } from '../../run/writers/written-records.ts';
+import { InfrastructureError } from '../../util/errors.ts';
+import { pause } from '../../util/time/wait.ts';
+import type { OwnTable, Site } from '../clients/client.ts';
+import type { Database, Host, Statements } from '../kinds/target.ts';
+import { answeringServersOf, nameOf, type Surroundings } from './answering-servers.ts';
+import { askHosts, stateLimitMs, type Answer, type Limits } from './ask-hosts.ts';
+import { complaintAbout } from './complaints.ts';
+import type { FirstLook } from './first-look.ts';
+import { parseServerState, separatePrimariesOf, type HostState, type ServerState } from './server-state.ts';
+import { tableCreation } from './table-removal.ts';
+
+export interface TablePlace extends FirstLook {
+  database: Database;
+  hosts: readonly Host[];
+  sql: Statements;
+  site: Site;
+}
+
+/** What the writer has printed besides its operations. */
+interface WriterNotes {
+  turns: { operation: number; server: ServerState }[];
+  avoided: ServerState[];
+  /** The commits that got no answer. They may exist all the same. */
+  unanswered: number[];
+}
+
+/** A proxy may change the server with every commit. Of more turns than this, the first ones and the last count. */
+const maxTurns = 50;
+/** A cluster manager may be about to demote the second primary, and a new view takes a moment to spread. */
+const looksAtSplit = 3;
+const lookAgainAfterMs = 2000;
+
+/** Follows the servers that have lab's table, from the first commit to the read-back. */
+export function ownTable(place: TablePlace): OwnTable {
+  const { database, hosts, sql, site, queries, before } = place;
+  const notes: WriterNotes = { turns: [], avoided: [], unanswered: [] };
+  let after: HostState[] | undefined;
+  let reader: ServerState | undefined;
+  const lastServer = (): ServerState | undefined => notes.turns.at(-1)?.server;
+  const known = (): ServerState[] =>
+    [...before.map(({ server }) => server), lastServer()].flatMap((each) => each ?? []);
+  const surroundings = (beganMs = 0): Surroundings => ({
+    before,
+    after: after ?? [],
+    isLocal: database.endpoints.every(({ host }) => /^(?:127\.[\d.]+|::1|localhost)$/.test(host)),
+    beganMs,
+  });
+  const removeAtEnd = (completeProcess?: string): void => {
+    const formerServers = formerServersOf(notes, surroundings());
+    const { url } = database;
+    site.removeAtEnd(
+      tableCreation({
+        url,
+        hosts,
+        sql,
+        known: known(),
+        stateSql: queries.state,
+        completeProcess,
+        formerServers,
+      }),
+    );
+  };
+  removeAtEnd();
+
+  return {
+    name: sql.table,
+    onWriterLine: (line) => {
+      noteLine(notes, line);
+    },
+    askHosts: async (signal) => {
+      removeAtEnd();
+      const question = { known: known(), stateSql: queries.state, logins: hosts.map(({ login }) => login) };
+      for (let looks = 1; ; looks++) {
+        const answers = await askHosts(site.machine, question, { timeoutMs: stateLimitMs, signal });
+        after = hosts.map(({ name }, n) => ({ host: name, server: answers[n]?.server }));
+        removeAtEnd();
+        const separate = separatePrimariesOf(after);
+        if (separate.length === 0 || looks === looksAtSplit) return separate;
+        await pause(lookAgainAfterMs, signal);
+      }
+    },
+    read: async (limits) => {
+      const inOrder = readingOrder(hosts, after ?? [], lastServer());
+      const answer = await readRows(place, known(), inOrder, limits);
+      reader = answer.server;
+      return answer.isDone ? answer.output : '';
+    },
+    noteNoLoss: ({ client }, rows) => {
+      if (notes.unanswered.every((n) => rows.includes(formatRecord(client, n)))) removeAtEnd(reader?.process);
+    },
+    servers: (written, beganMs) => serversOf(notes, written, surroundings(beganMs), after !== undefined),
+    cautions: () => avoidedCautions(notes.avoided, surroundings(), database),
+  };
+}
+
+function noteLine({ turns, avoided, unanswered }: WriterNotes, line: string): void {
+  const [, kind, operation, state = ''] = /^([PXU])(?: (\d+))?(?: (.*))?$/.exec(line) ?? [];
+  if (kind === 'U') unanswered.push(Number(operation));
+  const server = kind === undefined ? undefined : parseServerState(state);
+  if (server === undefined) return;
+  if (kind === 'X') avoided.push(server);
+  else turns[Math.min(turns.length, maxTurns - 1)] = { operation: Number(operation), server };
+}
+
+/** The server that got the last commit comes first, because a former primary would lack it. */
+function readingOrder(
+  hosts: readonly Host[],
+  after: readonly HostState[],
+  last: ServerState | undefined,
+): Host[] {
+  const rankOf = (host: Host): number => {
+    const server = after[hosts.indexOf(host)]?.server;
+    if (server?.role !== 'primary') return 2;
+    return server.process === last?.process ? 0 : 1;
+  };
+  return hosts.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** A standby may only be behind, so its rows prove no loss. A primary without the table has lost them all. */
+async function readRows(
+  { site, queries, sql, database }: TablePlace,
+  known: readonly ServerState[],
+  hosts: readonly Host[],
+  limits: Limits,
+): Promise<Answer> {
+  const answers: Answer[] = [];
+  for (const { login } of hosts) {
+    const question = { known, stateSql: queries.state, sql: sql.read, logins: [login] };
+    answers.push(...(await askHosts(site.machine, question, limits)));
+    const answer = answers.at(-1);
+    if (answer?.server?.role !== 'primary') continue;
+    if (answer.isDone || sql.noTable.test(answer.output)) return answer;
+    throw new InfrastructureError(complaintAbout([answer], database));
+  }
+  throw new InfrastructureError(complaintAbout(answers, database));
+}
+
+function serversOf(
+  notes: WriterNotes,
+  written: WriterData | undefined,
+  known: Surroundings,
+  hasAsked: boolean,
+): DatabaseServers {
+  const turns = notes.turns.flatMap(({ operation, server }) => {
+    const sample = written?.samples[operation];
+    return sample === undefined ? [] : { server, fromMs: round(sample.endMs) };
+  });
+  return {
+    answering: answeringServersOf(turns, known),
+    hosts: known.before.map(({ host, server }, n) => ({
+      host,
+      before: server?.role ?? null,
+      after: known.after[n]?.server?.role ?? null,
+    })),
+    separatePrimaries: hasAsked ? separatePrimariesOf(known.after) : null,
+  };
+}
+
+/** Returns the servers that were replaced, and that the URL does not lead to. Those of one cluster catch up. */
+function formerServersOf({ turns }: WriterNotes, known: Surroundings): string[] {
+  const answering = answeringServersOf(
+    turns.map(({ server }) => ({ server, fromMs: 0 })),
+    known,
+  );
+  const hosts = known.before.length > 1 ? known.before.map(({ host }) => host) : [];
+  return answering.flatMap(({ name, identity }, n) => {
+    const { process, data, timeline } = turns[n]?.server ?? {};
+    const last = turns.at(-1)?.server;
+    const isReplaced =
+      answering[n + 1]?.change === 'takeover' || data !== last?.data || timeline !== last?.timeline;
+    const isSameServer = process === last?.process || answering[n + 1]?.change === 'restart';
+    return isReplaced && !isSameServer && !hosts.includes(name) ? `${name} (${identity})` : [];
+  });
+}
+
+function avoidedCautions(
+  avoided: readonly ServerState[],
+  known: Surroundings,
+  { hints }: Database,
+): string[] {
+  const latest = new Map(avoided.map((server) => [nameOf(server, known), server]));
+  return [...latest].map(([name, { role, process }]) => {
+    const lastRole = known.after.find(({ server }) => server?.process === process)?.server?.role ?? role;
+    const start = `${name} accepted writes while it was a replica. lab sent it no commit then, but your applications may have.`;
+    return lastRole === 'stopped-replica'
+      ? `${start} Its replication was stopped; ${hints.stoppedReplica}.`
+      : start;
+  });
+}

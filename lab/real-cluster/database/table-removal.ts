@@ -1,0 +1,67 @@
+import { clientProgram } from '../../run/writers/client-program.ts';
+import { perlCommand } from '../../util/programs/guest-program.ts';
+import { groupBy } from '../../util/group-by.ts';
+import type { Creation } from '../clients/client.ts';
+import type { Host, Statements } from '../kinds/target.ts';
+import { knownArgument, type Question } from './ask-hosts.ts';
+
+export interface Removal extends Pick<Question, 'known' | 'stateSql'> {
+  url: string;
+  hosts: readonly Host[];
+  sql: Statements;
+  /** The process of a server that has every row that was ever committed, if one is known. */
+  completeProcess?: string | undefined;
+  /** The servers that have had the table, and that no host of the URL leads to any more. */
+  formerServers?: readonly string[];
+}
+
+/** Returns lab's table as something to remove. drop-table.pl decides where it is dropped. */
+export function tableCreation(removal: Removal): Creation {
+  const { url, hosts, sql, known, stateSql, completeProcess = '', formerServers = [] } = removal;
+  const statements = [stateSql, sql.count, sql.noTable.source, sql.drop];
+  const logins = hosts.map(({ login }) => login);
+  return {
+    title: `the table ${sql.table} in ${url}`,
+    removal: perlCommand(
+      clientProgram('drop-table'),
+      knownArgument(known),
+      ...statements,
+      completeProcess,
+      ...logins,
+    ),
+    leftovers: (output) => {
+      const words =
+        output
+          .findLast((line) => line.startsWith('lab-tables '))
+          ?.split(' ')
+          .slice(1) ?? [];
+      const places = [
+        ...hosts.map(({ name }, n) => ({ name, word: words[n] ?? 'silent' })),
+        ...formerServers.map((name) => ({ name, word: 'former' })),
+      ];
+      return leftoverSentences(sql.table, places);
+    },
+  };
+}
+
+const onPrimary = 'Drop it there if that server becomes a primary again; never on a replica.';
+const onReplica = 'lab drops nothing on a replica; it goes when the drop on the primary arrives there.';
+
+/** Says where the table may be left, and what to do about it. */
+export function leftoverSentences(
+  table: string,
+  places: readonly { name: string; word: string }[],
+): string[] {
+  const left = places.filter(({ word }) => word !== 'gone');
+  return [...groupBy(left, ({ word }) => word)].map(([word, group]) => {
+    const names = [...new Set(group.map(({ name }) => name))].join(' and ');
+    if (word === 'silent')
+      return `The table ${table} may still be on ${names}, which did not answer. ${onPrimary}`;
+    if (word === 'former')
+      return `The table ${table} may still be on the former primary ${names}. ${onPrimary}`;
+    if (word === 'primary') return `lab could not drop the table ${table} on ${names}; please do that.`;
+    if (word === 'paired')
+      return `The table ${table} is still on ${names}. Drop it on one server of the pair when each has caught up with the other; a row that arrives later would stop the replication.`;
+    return `The table ${table} is still on ${names}, which is not a primary. ${onReplica}`;
+  });
+}

@@ -1,0 +1,49 @@
+import type { StateQueries } from './target.ts';
+
+const isReadOnly = "current_setting('transaction_read_only') = 'on'";
+const thisDatabase = '(SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())';
+
+/** The expressions for the state of a server, by name. NULL leaves a name out. */
+const commonFacts = {
+  read_only: `(${isReadOnly})::int`,
+  data: "'unknown'",
+  address: "coalesce(host(inet_server_addr()), 'socket') || ':' || current_setting('port')",
+  started: 'extract(epoch FROM pg_postmaster_start_time())',
+  uptime: 'extract(epoch FROM clock_timestamp() - pg_postmaster_start_time())::bigint',
+};
+
+/** An administrator or a cloud may have withheld these. */
+const optionalFacts = {
+  data: '(SELECT system_identifier FROM pg_catalog.pg_control_system())',
+  timeline: 'CASE WHEN NOT pg_is_in_recovery() THEN left(pg_walfile_name(pg_current_wal_lsn()), 8) END',
+  // A subscriber of logical replication is a replica that accepts writes.
+  sources: `(SELECT '0:running' FROM pg_catalog.pg_subscription WHERE subenabled AND subdbid = ${thisDatabase} LIMIT 1)`,
+  standbys: '(SELECT count(*) FROM pg_catalog.pg_stat_replication)',
+};
+
+function select(facts: Record<string, string>): string {
+  const fields = Object.entries(facts).map(([name, sql]) => `'${name}=' || (${sql})`);
+  return `SELECT concat_ws(' ', 'lab-server', ${fields.join(', ')});`;
+}
+
+/** Returns the SQL for the state of PostgreSQL, as far as the user may run it. */
+export async function postgresStateQueries(works: (sql: string) => Promise<boolean>): Promise<StateQueries> {
+  const usable: Record<string, string> = {};
+  const allWork = await works(select(optionalFacts));
+  for (const [name, sql] of Object.entries(optionalFacts))
+    if (allWork || (await works(select({ [name]: sql })))) usable[name] = sql;
+  const { standbys, ...ofServer } = usable;
+  const facts = { ...commonFacts, ...ofServer };
+  return {
+    state: select(facts),
+    survey: select({ ...facts, ...usable }),
+    inCommit: select(facts),
+    atLogin: (table) => {
+      // The name is split, so that two of these queries do not see each other.
+      const isRunning = `state = 'active' AND query LIKE '%${table.replace('_', "' || '_")}%'`;
+      const busy = `EXISTS (SELECT 1 FROM pg_catalog.pg_stat_activity WHERE ${isRunning})::int`;
+      return `\\echo lab-connected\n${select({ ...facts, busy })}`;
+    },
+    lackingRight: undefined,
+  };
+}
