@@ -1,18 +1,13 @@
 import type { Fault } from '../fault.ts';
 import { waitFor } from '../util/time/wait.ts';
 import { runsAgain, untilPowerState, type ProofTimeLimit } from './parts/power-fault.ts';
-import { defaultSilenceMs, untilSilent } from './parts/node-polling.ts';
-
-interface FreezeOptions extends ProofTimeLimit {
-  /** The freeze may be healed this soon, so its proof must not take longer. */
-  shortestMs?: number;
-}
+import { untilSilent } from './parts/node-polling.ts';
 
 /**
  * The node freezes between two CPU instructions, and later resumes as if no time had passed. SSH connections
  * to it stay open, so that its first log lines after the freeze are recorded too.
  */
-export function freeze({ provenWithinMs = 30_000, shortestMs = Infinity }: FreezeOptions = {}): Fault {
+export function freeze({ provenWithinMs = 30_000 }: ProofTimeLimit = {}): Fault {
   return {
     name: 'freeze',
     title: 'freeze',
@@ -24,9 +19,7 @@ export function freeze({ provenWithinMs = 30_000, shortestMs = Infinity }: Freez
     proven: async (context) => {
       const { lab, node } = context;
       await untilPowerState(context, 'paused', provenWithinMs);
-      const { sentence } = await untilSilent(context, provenWithinMs, {
-        forMs: Math.min(defaultSilenceMs, shortestMs / 2),
-      });
+      const { sentence } = await untilSilent(context, provenWithinMs);
       // `lostMs` is not set, because the node still holds its address and its DRBD role when it resumes.
       return { proof: [`${lab.provider} reports that ${node} is paused`, sentence] };
     },
