@@ -2,6 +2,7 @@ require "fileutils"
 require_relative "cloud_image"
 require_relative "job"
 require_relative "libvirt_box"
+require_relative "mirror"
 require_relative "virtualbox_box"
 
 module Lab
@@ -11,6 +12,7 @@ module Lab
 
     # Lets "vagrant up" make the box when a new machine needs it.
     def self.provide(config, name, system:, suite:)
+      Mirror.provide(config)
       config.trigger.before(:up) do |trigger|
         trigger.ruby do |env, machine|
           next if machine.id || machine.box || machine.config.vm.box != name || !BUILDERS.key?(machine.provider_name)

@@ -1,5 +1,6 @@
 require "json"
 require_relative "host"
+require_relative "mirror"
 
 module Lab
   # The one boot in which scripts/first-boot.sh turns a cloud image into a box. It reports on the serial console.
@@ -25,8 +26,9 @@ module Lab
     def write_seed
       @work.join("meta-data").binwrite("instance-id: base-box\n")
       @work.join("user-data").binwrite("#cloud-config\n#{JSON.generate(cloud_config)}\n")
+      @work.join("logins").binwrite(logins_script, perm: 0o600)
       iso = %w[--format iso9660 --options volume-id=cidata]
-      @job.run("bsdtar", "-cf", seed.basename, *iso, "meta-data", "user-data", workdir: @work.to_s)
+      @job.run("bsdtar", "-cf", seed.basename, *iso, "meta-data", "user-data", "logins", workdir: @work.to_s)
     end
 
     # Shows new steps. Called again and again while the machine runs.
@@ -74,12 +76,20 @@ module Lab
       }
     end
 
+    # cloud-init copies this to the disk, where it could be read even after its removal. So it has no password.
     def script
-      mirror = Lab.variable("LAB_MIRROR") || "http://deb.debian.org/debian"
       # Before 2.4, Vagrant replaces only the RSA one of its well-known keys.
       key = Vagrant.source_root.join("keys", "vagrant.pub").read[/^ssh-rsa .*\S/]
-      values = { "SUITE" => @suite, "MIRROR" => Host.for_guest(mirror.chomp("/")), "KEY" => key }
-      Host.exports(values.merge(Host.proxies)) + Lab.script("first-boot.sh")
+      values = { "SUITE" => @suite, "MIRROR" => Mirror.address, "KEY" => key, "HAS_LOGINS" => logins.any?.to_s }
+      Host.exports(values.merge(Host.proxies).except(*logins.keys)) + Lab.script("first-boot.sh")
+    end
+
+    def logins
+      Host.proxies.select { |_, address| address.include?("@") }.merge(Mirror.login)
+    end
+
+    def logins_script
+      Host.exports(logins) + (Mirror.login.empty? ? "" : Mirror::SAVE_LOGIN)
     end
   end
 end

@@ -1,5 +1,5 @@
 # Turns Debian's cloud image into a box, then switches the machine off. It runs once, as root.
-# The host sets SUITE, MIRROR and KEY, and reads the lines that begin with "lab-" from the serial console.
+# The host sets SUITE, MIRROR, KEY and HAS_LOGINS, and reads the lines that begin with "lab-" from the serial console.
 set -e
 export DEBIAN_FRONTEND=noninteractive
 exec >/run/first-boot.log 2>&1
@@ -29,6 +29,12 @@ fi
 
 say 'step: installing ifupdown'
 hint="machines must be able to reach Debian's packages: set http_proxy, or set LAB_MIRROR to a mirror of them"
+if [ "$HAS_LOGINS" = true ]; then
+  mount -r "$(blkid -o device -t TYPE=iso9660 | head -n 1)" /mnt
+  # shellcheck source=/dev/null
+  . /mnt/logins
+  umount /mnt
+fi
 systemctl disable --now apt-daily.timer apt-daily-upgrade.timer
 # Backports vanish before their release does, and apt would then fail. A mirror may have no updates.
 rm -f /etc/apt/sources.list.d/*

@@ -19,7 +19,7 @@ describe('lab vagrantfile', () => {
       expect(text).to.contain('class BaseBox').and.contain('SCRIPTS["first-boot.sh"]');
       expect(text).to.not.contain('require_relative');
       expect(text).to.contain('vb.name = "heartbeat-sarge-nfs02"');
-      expect(text).to.not.contain('provision');
+      expect(text.match(/provision.{0,9}/g)).to.deep.equal(['provision "mirror"']);
     }));
 
   it('prints one for libvirt, with the name and the box that were asked for', () =>
