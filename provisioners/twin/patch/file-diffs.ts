@@ -4,6 +4,7 @@ import { archiveName } from '../../../lab/own-cluster/input/entries.ts';
 import { maskFor } from '../../../lab/own-cluster/input/file-secrets.ts';
 import { decodeText } from '../../../lab/util/input/decode-text.ts';
 import { secretStandIn, withoutSecrets } from '../../../lab/util/text/secrets.ts';
+import { commentedLines } from './comments.ts';
 import { draftOf, textOf, wholeLines, type Draft } from './draft.ts';
 import { CannotEdit } from './edit.ts';
 import { unifiedDiff } from './unified-diff.ts';
@@ -40,14 +41,22 @@ export function differFor(files: UserFiles, { configurations }: OwnCluster): Dif
       throw new CannotEdit(`${file} is in an archive, which a patch cannot change.`);
     const original = draftOf(file, bytesOf(file));
     const secret = new Set([...secretLines(file, original), ...secretLines(file, edited)]);
+    const comments = commentedLines(wholeLines(original));
     const diffWithout = (isHidden: (line: string) => boolean) =>
-      unifiedDiff(file, wholeLines(original), wholeLines(edited), isHidden);
+      unifiedDiff(file, wholeLines(original), wholeLines(edited), isHidden, (line) => comments.all.has(line));
     // The patch is UTF-8.
     const isInOtherEncoding = (line: string): boolean =>
       original.encoding !== 'utf8' && /[\x80-\xff]/.test(line);
-    const diff = diffWithout((line) => secret.has(line) || isInOtherEncoding(line));
+    const diff = diffWithout(
+      (line) => secret.has(line) || comments.suspect.has(line) || isInOtherEncoding(line),
+    );
     if (diff !== undefined) return diff;
-    const what = diffWithout(isInOtherEncoding) === undefined ? 'is not encoded as UTF-8' : 'holds a secret';
+    const reasons = {
+      'is not encoded as UTF-8': isInOtherEncoding,
+      'holds a secret': (line: string) => secret.has(line),
+    };
+    const [what = 'has a comment that may hold a password'] =
+      Object.entries(reasons).find(([, isHidden]) => diffWithout(isHidden) === undefined) ?? [];
     throw new CannotEdit(`The patch would have to show a line of ${file} that ${what}.`);
   };
 }

@@ -13,20 +13,24 @@ const contextLines = 3;
  * Returns the diff of a file; undefined if it would have to show a hidden line. That is so if such a line
  * changes, or directly follows a change: both programs take a hunk that ends with a change for the end of the file.
  * @param before the lines, each with its ending
+ * @param isAvoided true for a line that is shown only in those two cases
  */
 export function unifiedDiff(
   file: string,
   before: string[],
   after: string[],
   isHidden: (line: string) => boolean,
+  isAvoided: (line: string) => boolean,
 ): string | undefined {
   const lines = diffArrays(before, after).flatMap(({ added, removed, value }) =>
     value.map((text): DiffLine => ({ sign: added ? '+' : removed ? '-' : ' ', text })),
   );
   const changed = lines.flatMap(({ sign }, n) => (sign === ' ' ? [] : n));
   if (changed.length === 0) return '';
-  const canShow = (n: number): boolean => lines[n] !== undefined && !isHidden(lines[n].text);
-  if (changed.some((n) => !canShow(n) || (n + 1 < lines.length && !canShow(n + 1)))) return undefined;
+  const needed = new Set(changed.flatMap((n) => (n + 1 < lines.length ? [n, n + 1] : n)));
+  const canShow = (n: number): boolean =>
+    lines[n] !== undefined && !isHidden(lines[n].text) && (needed.has(n) || !isAvoided(lines[n].text));
+  if (![...needed].every(canShow)) return undefined;
   const hunks = rangesOf(changed, canShow).map(({ first, last }) => {
     const trailing = shownLines(last + 1, 1, canShow);
     const isAtEnd = last + trailing === lines.length - 1;

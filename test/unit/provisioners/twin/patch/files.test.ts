@@ -100,6 +100,41 @@ describe("a patch and the user's files", function () {
       expect(patch.diff + JSON.stringify([patch.commands, patch.needs])).not.to.include(password);
     });
 
+  const around = (before: string, rest: string, after: string) => ({
+    ...heartbeat,
+    'ha.cf': haCf.replace(/^deadtime (\d+).*\n/m, `${before}\ndeadtime $1${rest}\n${after}\n`),
+  });
+
+  it('shows no comment that it can do without, and still applies', async () => {
+    const files = around(
+      '# the iLO opens with sesame',
+      '',
+      '# Set by Ann on 2031-04-05, from 30s.\n# or barley',
+    );
+    const patch = await patched(tools, files, setting('deadtime=6'));
+    expect(patch.diff)
+      .to.contain('+deadtime 6\n # Set by Ann')
+      .and.not.match(/sesame|barley/);
+    const cwd = folderWith(files);
+    execFileSync('git', ['apply'], { cwd, input: patch.diff });
+    expect(filesIn(cwd)['ha.cf']).to.equal(files['ha.cf'].replace(/^deadtime \d+/m, 'deadtime 6'));
+  });
+
+  for (const [rest, after] of [
+    [' # the password of the iLO is sesame', ''],
+    ['', '# iLO: pw sesame'],
+    ['', '# use admin / sesame'],
+    ['', '# the iLO opens with sesame77'],
+  ] as const)
+    it(`leaves a change to the commands if it needs the line with${rest} ${after}`, async () => {
+      const patch = await patched(tools, around('', rest, after), setting('deadtime=6'));
+      expect(patch.unpatched.map(({ why }) => why)).to.deep.equal([
+        'The patch would have to show a line of ha.cf that has a comment that may hold a password.',
+      ]);
+      expect(patch.set).to.include('deadtime=6');
+      expect(patch.diff + JSON.stringify([patch.commands, patch.needs])).not.to.include('sesame');
+    });
+
   it('does not take the path of a password script for a secret', async () => {
     const patch = await patched(tools, filesOf('lost-locks'), setting('power-nfs1.pcmk_delay_base=4s'));
     expect(changedLines(patch.diff)).to.have.length(2);
