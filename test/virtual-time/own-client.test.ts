@@ -28,6 +28,8 @@ describe("a client of one's own, under load", () => {
     const run = async () => {
       const { status, stdout, stderr } = await lab('scenario', shortCut, ...onShared, ...flags);
       expect(status, stderr).to.equal(1);
+      // Results have no word of a command that may be a secret, even if the command prints it.
+      expect(stdout).to.not.include('planted');
       // The settings of a client do not build the cluster again.
       expect(stderr).to.not.include('provision');
       return (JSON.parse(stdout) as RunRecord[])[0] ?? expect.fail('no record');
@@ -38,7 +40,7 @@ describe("a client of one's own, under load", () => {
     );
     expect(record.checks.filter(({ verdict }) => verdict !== 'pass')).to.deep.equal([own]);
     expect(own?.message).to.match(
-      /^client\.verify on sv01 ended with status 1: "wrong sum"; your client failed in 1 of \d+ calls; call 2 on sv02 ended with status 7: "planted"; /,
+      /^client\.verify on sv01 ended with status 1: "… …"; your client failed in 1 of \d+ calls; call 2 on sv02 ended with status 7: "…"; /,
     );
     expect(load?.verdict).to.equal('pass');
     expect(loadSentences(record).join(' ')).to.match(
