@@ -1,39 +1,37 @@
 # yaml-language-server: $schema=./nightly.schema.json
 #
-# Settings of `lab nightly`. Copy this file to nightly.yaml in the folder in which you run lab, and remove what you do not
-# need: every key is optional. docs/nightly-reference.md explains more.
+# Settings of `lab nightly`. Copy this file to nightly.yaml in the folder in which you run lab; every key is optional.
+# docs/nightly-reference.md explains more.
 
-# Clusters to test: names, or mappings with settings. Default: all stacks.
-stacks:
-  - heartbeat-sarge
-  - heartbeat-etch-apache
-  - stack: pacemaker-centos7
-  # The same stack with other settings. It needs a label.
-  - stack: pacemaker-centos7
-    label: fenced
-    settings:
-      fencing: host
-    # Replaces the list of scenarios below. All of them must apply to the stack.
-    scenarios: [hard-halt, kill-corosync]
-    # Replaces the number of repeats below.
-    repeats: 5
+# Clusters to test: names, or mappings with settings. Default: the stack of lab.yaml, with its settings; if it names none,
+# all built-in stacks. The known failures of a built-in stack apply only with its default settings.
+# stacks:
+#   - heartbeat-sarge
+#   - stack: pacemaker-nfs
+#   # The same stack with other settings. It needs a label.
+#   - stack: heartbeat-sarge
+#     label: slow
+#     settings:
+#       deadtime: 30
+#     # Replaces the list of scenarios below. All of them must apply to the stack.
+#     scenarios: [hard-halt, link-flap]
+#     # Replaces the number of repeats below.
+#     repeats: 5
 
-# Scenarios for every stack. Combinations that do not apply are skipped. Default: all scenarios.
+# Scenarios for every stack. Combinations that do not apply are skipped. Default: all scenarios, see `lab list scenarios`.
 scenarios:
   - hard-halt
   - graceful-stop
-  - link-flap
-  - standby-loss
 
 # Cells that do not run, as stack/scenario. Either part can be *; quote an entry that begins with it.
 # exclude: [heartbeat-etch-apache/link-flap, '*/standby-loss']
 
-# Settings for every stack that has them. Settings of a stack above override these.
-settings:
-  deadtime: 15
+# Settings for every stack that has them. They override those of lab.yaml; settings of a stack above override both.
+# settings:
+#   deadtime: 15
 
 # Number of runs of each scenario on each stack.
-repeats: 2
+repeats: 1
 
 # Seed for the timing of faults. Default: random, stored with the night; in virtual time the same every night.
 # seed: 7
@@ -41,8 +39,8 @@ repeats: 2
 # Longest stall in seconds that passes. Default: calculated from the settings of each stack.
 # maxStall: 30
 
-# What runs the machines: qemu, virtualbox or libvirt. Default: see docs/providers.md.
-provider: qemu
+# What runs the machines: qemu, virtualbox or libvirt. Default: as in lab.yaml, or see docs/providers.md.
+# provider: qemu
 
 # Time limit. The most important runs come first; runs that do not fit are skipped and listed.
 budget: 6h

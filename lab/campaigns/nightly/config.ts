@@ -49,7 +49,7 @@ const NightConfig = z.strictObject({
     .array(z.union([z.string(), StackEntry]))
     .min(1)
     .optional()
-    .describe('Default: all stacks'),
+    .describe('Default: the stack of lab.yaml, with its settings; if it names none, all built-in stacks'),
   scenarios: ScenarioNames.optional().describe(
     'Default: all scenarios. Combinations that do not apply are skipped',
   ),
@@ -89,9 +89,19 @@ type NightConfig = z.infer<typeof NightConfig>;
 export interface LoadedNightConfig {
   config: NightConfig;
   lineOf: LineOf;
+  /** Absent if lab.yaml names no stack, or if the night names only others. */
+  defaultStack?: DefaultStack | undefined;
 }
 
-/** The configuration if there is no nightly.yaml: every scenario runs once on every stack. */
+/** The stack of lab.yaml. The night's own settings override these. */
+export interface DefaultStack {
+  name: string;
+  edition: StackEntry['edition'];
+  settings: Readonly<Record<string, unknown>>;
+  lineOf: LineOf;
+}
+
+/** The configuration if there is no nightly.yaml. */
 export const defaultNight: LoadedNightConfig = { config: NightConfig.parse({}), lineOf: () => nightlyFile };
 
 /**
@@ -110,7 +120,7 @@ export async function readNightConfig(
   if (explicitFile === undefined) return undefined;
   throw new UsageError(
     `there is no file ${explicitFile}`,
-    'docs/nightly.example.yaml is an example; without a file, every scenario runs once on every stack',
+    'docs/nightly.example.yaml is an example; without a file, every scenario runs once',
   );
 }
 

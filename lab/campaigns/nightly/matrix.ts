@@ -4,15 +4,15 @@ import { ensureRunsOnArch } from '../../stack/arm-support.ts';
 import { ensureProviderSupports, whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError, LabError, UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean, named } from '../../util/input/did-you-mean.ts';
-import { cellKey, variantNameOf, type NightCell } from '../../results/nights/night.ts';
+import { cellKey, type NightCell } from '../../results/nights/night.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { Provider } from '../../provider.ts';
 import type { Scenario } from '../../scenario.ts';
 import { checkedSettings, flattenSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
-import type { YamlPath } from '../../util/input/yaml.ts';
-import type { LoadedNightConfig, StackEntry } from './config.ts';
+import type { LoadedNightConfig } from './config.ts';
 import { excludes, exclusionsOf, type Exclusion } from './exclusions.ts';
+import { chosenVariants, listedVariants, nameOf, type Variant } from './variants.ts';
 
 /** A cell (one scenario on one stack with one set of settings) before its run time has been estimated. */
 export interface PlannedCell {
@@ -47,15 +47,6 @@ export interface KnownParts {
   provider: Pick<Provider, 'name' | 'capabilities'>;
 }
 
-/** A stack with an edition and settings, and the path of its entry in nightly.yaml (`at`). */
-interface Variant {
-  entry: StackEntry;
-  stack: Stack;
-  edition: Edition;
-  label: string | null;
-  at: YamlPath;
-}
-
 interface VariantSettings {
   /** The settings that nightly.yaml or the command line gives. */
   explicit: NightCell['settings'];
@@ -80,8 +71,8 @@ interface MatrixInput {
  *   named
  */
 export function nightMatrix(loaded: LoadedNightConfig, choice: NightOverrides, known: KnownParts): Matrix {
-  const variants = chosenVariants(loaded, choice, known);
-  const inFile = chosenVariants(loaded, {}, known);
+  const inFile = listedVariants(loaded, known.stacks);
+  const variants = chosenVariants(loaded, choice.stacks, known.stacks, inFile);
   refuseUnusedSettings(loaded, choice, variants, inFile);
   const exclusions = exclusionsFor(loaded, choice, known, inFile);
   const commonScenarios = commonScenariosOf(loaded, choice, known);
@@ -108,13 +99,13 @@ function scenarioNamed(name: string, known: KnownParts, where: string): Scenario
 /** Returns the part of the matrix that belongs to one variant. */
 function rowOf(variant: Variant, input: MatrixInput): Matrix {
   const { loaded, choice, known } = input;
-  const { stack, edition, label, at } = variant;
+  const { stack, edition, editionLine, label } = variant;
   const values = settingsOf(loaded, choice, variant);
-  ensureImage(stack, edition, known.provider, loaded.lineOf([...at, 'edition']));
+  ensureImage(stack, edition, known.provider, editionLine);
   const refusal = refusalOf(known.provider, { stack, edition, settings: values.settings });
   if (refusal === undefined) return pairWithScenarios(variant, values, input);
 
-  const isNamedByUser = (choice.stacks ?? loaded.config.stacks) !== undefined;
+  const isNamedByUser = (choice.stacks ?? loaded.config.stacks ?? loaded.defaultStack) !== undefined;
   if (isNamedByUser) throw refusal;
   const cell = cellKey({ stack: stack.name, edition, label, scenario: '*' });
   return { cells: [], without: [{ cell, why: refusal.message, isUnsupported: true }] };
@@ -183,55 +174,6 @@ function exclusionsFor(
   return exclusionsOf(loaded, existing, { stacks: choice.stacks ?? [], scenarios: choice.scenarios ?? [] });
 }
 
-function nameOf({ stack, edition, label }: Variant): string {
-  return variantNameOf({ stack: stack.name, edition, label });
-}
-
-/**
- * Returns the chosen stacks. If --stacks names one that the file does not list, only the top-level settings
- * and --set apply to it.
- */
-function chosenVariants(
-  { config, lineOf }: LoadedNightConfig,
-  choice: NightOverrides,
-  known: KnownParts,
-): Variant[] {
-  const names = known.stacks.map(({ name }) => name);
-  const variants = (config.stacks ?? names).map((given, i): Variant => {
-    const entry = typeof given === 'string' ? { stack: given } : given;
-    const at = ['stacks', i];
-    const stack = named('stack', entry.stack, known.stacks, `${lineOf([...at, 'stack'])}: `);
-    return { entry, stack, edition: entry.edition ?? 'current', label: entry.label ?? null, at };
-  });
-  for (const [i, variant] of variants.entries()) {
-    const { stack, edition, at } = variant;
-    if (!stack.editions.includes(edition))
-      throw new UsageError(
-        `${lineOf([...at, 'edition'])}: ${stack.name} has no edition ${edition}`,
-        `available: ${stack.editions.join(' and ')}`,
-      );
-    const duplicate = variants.slice(0, i).find((each) => nameOf(each) === nameOf(variant));
-    if (duplicate !== undefined)
-      throw new UsageError(
-        `${lineOf(at)}: ${nameOf(variant)} is already listed at ${lineOf(duplicate.at)}`,
-        'give one of them a different label',
-      );
-  }
-  if (choice.stacks === undefined) return variants;
-  const chosen = [...new Set(choice.stacks)].flatMap((wanted) => {
-    const found = variants.filter((each) => nameOf(each) === wanted || each.stack.name === wanted);
-    if (found.length > 0) return found;
-    const stack = known.stacks.find(({ name }) => name === wanted);
-    if (stack === undefined)
-      throw new UsageError(
-        `--stacks: unknown stack ${inQuotes(wanted)}`,
-        didYouMean(wanted, [...new Set([...variants.map(nameOf), ...names])]),
-      );
-    return [{ entry: { stack: wanted }, stack, edition: 'current' as const, label: null, at: ['stacks'] }];
-  });
-  return [...new Set(chosen)];
-}
-
 /**
  * @throws UsageError for a --set that no chosen stack has, or a top-level setting that no chosen or listed
  *   stack has
@@ -256,17 +198,19 @@ function refuseUnusedSettings(
 }
 
 /**
- * Merges the top-level settings, the settings of the stack's entry and those from the command line. Later
- * ones override earlier ones.
+ * Merges the settings of lab.yaml, the top-level settings, the settings of the stack's entry and those from the
+ * command line. Later ones override earlier ones.
  */
 function settingsOf(
-  { config, lineOf }: LoadedNightConfig,
+  { config, lineOf, defaultStack }: LoadedNightConfig,
   choice: NightOverrides,
   { entry, stack, edition, at }: Variant,
 ): VariantSettings {
   const stackHas = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
   const fromCli = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => stackHas(name)));
+  const inLabYaml = defaultStack?.name === stack.name ? defaultStack : undefined;
   const overrides = {
+    ...(inLabYaml && checkedSettings(stack, inLabYaml.settings, inLabYaml.lineOf, ['settings'])),
     ...checkedSettings(stack, config.settings ?? {}, lineOf, ['settings'], stackHas),
     ...checkedSettings(stack, entry.settings ?? {}, lineOf, [...at, 'settings']),
     ...fromCli,
@@ -280,7 +224,8 @@ function settingsOf(
     return { settings, explicit: Object.fromEntries(explicit) };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    const inFile = lineOf(entry.settings === undefined ? ['settings'] : [...at, 'settings']);
+    const lineOfCommon = (config.settings === undefined ? inLabYaml?.lineOf : undefined) ?? lineOf;
+    const inFile = entry.settings === undefined ? lineOfCommon(['settings']) : lineOf([...at, 'settings']);
     const where = Object.keys(fromCli).some((name) => error.message.includes(name)) ? '--set' : inFile;
     throw new UsageError(`${where}: ${error.message}`, error.hint);
   }

@@ -43,12 +43,12 @@ export type NightOptions = GlobalOptions & Partial<ReturnType<ReturnType<typeof 
 function nightlyCommand(subcommand: Subcommand) {
   const base = subcommand
     .description(
-      'Run all scenarios on all stacks, compare the results with earlier nights, and report regressions.',
+      'Run all scenarios on the stack of lab.yaml, or else on all stacks, compare the results with earlier nights, and report regressions.',
     )
     .option('--config <file>', 'settings of the night (default: nightly.yaml)')
     .option(
       '--stacks <a,b>',
-      'only these stacks, files, or variants from nightly.yaml, e.g. heartbeat-sarge+slow',
+      'stacks, files, or variants from nightly.yaml, e.g. heartbeat-sarge+slow (default: from nightly.yaml, else lab.yaml)',
     )
     .option('--scenarios <a,b>', 'only these scenarios or files')
     .addOption(setOption);
@@ -73,7 +73,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     const options: NightOptions = command.optsWithGlobals();
     if (options.resume !== undefined || options.failed === true) refuseConflictingOptions(options);
     const asked = await nightRequest(context, options);
-    const { request, ...parts } = await loadUserFiles(asked, context, options.config);
+    const { request, describeStacks, ...parts } = await loadUserFiles(asked, context, options.config);
     const home = labsHome(context.cwd);
     const host: NightHost = {
       ...parts,
@@ -91,8 +91,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       printResult(context, options, null, `nothing to repeat: ${why}`);
       return;
     }
+    const isNew = options.resume === undefined && options.failed !== true;
+    const stacksLine = isNew ? describeStacks(prepared.night) : undefined;
     if (options.list === true) {
-      printPlan(context, options, request, prepared);
+      printPlan(context, options, request, prepared, stacksLine);
       return;
     }
     for (const { cell, why, isUnsupported } of prepared.without)
@@ -105,6 +107,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       signal: context.signal,
       display: (each) => {
         const style = options.quiet === true ? 'quiet' : styleOf(context, options);
+        if (style !== 'quiet' && stacksLine !== undefined) printNote(context, stacksLine);
         if (style !== 'quiet') printNote(context, `provider: ${prepared.provider.name} (${why})`);
         return nightView({ night: each, stream: context.stderr, style, fits: prepared.plan.fits });
       },

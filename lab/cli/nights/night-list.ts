@@ -13,17 +13,21 @@ import type { CliContext } from '../program.ts';
 import type { PreparedNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { NightRequest } from './night-request.ts';
 import type { NightOptions } from '../commands/nightly.ts';
-import { print, printJson, table } from '../output.ts';
+import { print, printJson, printNote, table } from '../output.ts';
 import { paragraphs } from '../../../reports/shared/terminal-text.ts';
 
 export const listFormats = ['text', 'json', 'github', 'gitlab'] as const;
 
-/** Prints what a night would run. */
+/**
+ * Prints what a night would run.
+ * @param stacksLine says how the stacks were chosen; undefined if an earlier night has done that
+ */
 export function printPlan(
   context: CliContext,
   options: NightOptions,
   request: NightRequest,
   prepared: PreparedNight,
+  stacksLine: string | undefined,
 ): void {
   const format = options.json === true ? 'json' : options.format;
   if (format === 'github' || format === 'gitlab') {
@@ -36,6 +40,7 @@ export function printPlan(
         out: relative(context.cwd, request.out),
         budgetSeconds: request.budgetSeconds,
       });
+    if (stacksLine !== undefined) printNote(context, stacksLine);
     print(context, format === 'github' ? githubMatrix(jobs) : pipeline());
     return;
   }
@@ -44,7 +49,7 @@ export function printPlan(
       '--shards is only for job lists of CI systems',
       "add --format, e.g. 'lab nightly --list --format github --shards 3'",
     );
-  const data = planSummary(request, prepared);
+  const data = { ...planSummary(request, prepared), stacks: stacksLine ?? null };
   if (format === 'json') printJson(context, data);
   else print(context, textOf(data));
 }
@@ -76,7 +81,7 @@ function planSummary(request: NightRequest, { night, plan, without }: PreparedNi
   };
 }
 
-function textOf(data: ReturnType<typeof planSummary>): string {
+function textOf(data: ReturnType<typeof planSummary> & { stacks: string | null }): string {
   const { runs, cells, leftOut, without, labsAtOnce, host, shard } = data;
   const part = shard === null ? '' : `, part ${shard.index} of ${shard.of}`;
   const labs = `${counted(Math.max(1, labsAtOnce), 'cluster')} at a time`;
@@ -93,6 +98,7 @@ function textOf(data: ReturnType<typeof planSummary>): string {
   return paragraphs([
     [
       `${counted(runs.length, 'run')}${part}: about ${formatDuration(data.seconds)} on ${data.provider}, ${labs} (${resources})`,
+      ...(data.stacks === null ? [] : [data.stacks]),
     ],
     rows.length === 0
       ? ['nothing to run']

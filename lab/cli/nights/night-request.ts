@@ -18,6 +18,8 @@ import { isPath } from '../load/own-file.ts';
 import { loadScenario } from '../load/own-scenario.ts';
 import { stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
+import type { Night } from '../../results/nights/night.ts';
+import { defaultStackOf, stackOfVariant, stacksLine } from './default-stack.ts';
 
 /** The settings of a night, merged from the command line, the environment and nightly.yaml. */
 export interface NightRequest extends Omit<NewNight, 'mayRunInVirtualTime'> {
@@ -95,7 +97,7 @@ export async function nightProvider(
 }
 
 /**
- * Loads the user's own stack and scenario files that nightly.yaml or the command line refer to.
+ * Loads the user's own stack and scenario files that nightly.yaml, lab.yaml or the command line refer to.
  * @param file path of the night's configuration file
  * @throws UsageError if a file cannot be loaded
  */
@@ -144,11 +146,20 @@ export async function loadUserFiles(request: NightRequest, context: CliContext, 
     stacks: config.stacks && entries,
     scenarios: listed && (await namesFromFile(listed)),
   };
+  const inFile = configWithNames.stacks?.map((each) => (typeof each === 'string' ? each : each.stack));
+  const named = chosen.stacks ?? inFile;
+  const labConfig = await readConfig(cwd);
+  const defaultStack = await defaultStackOf(context, labConfig, named, own.stacks);
+  const isOnlyDefault =
+    defaultStack !== undefined && (named ?? []).every((each) => stackOfVariant(each) === defaultStack.name);
+  const namedIn = chosen.stacks === undefined ? inFile && file : '--stacks';
   return {
+    describeStacks: ({ cells }: Night) => stacksLine(cells, namedIn, labConfig, defaultStack),
     /** The request, with the paths of stack and scenario files replaced by their names. */
     request: {
       ...request,
-      loadedConfig: { ...loadedConfig, config: configWithNames },
+      loadedConfig: { ...loadedConfig, config: configWithNames, defaultStack },
+      maxStallSeconds: request.maxStallSeconds ?? (isOnlyDefault ? labConfig.maxStall : undefined),
       choice: { ...choice, ...chosen },
     },
     stacks: [...stacks, ...[...own.stacks.values()].map(({ stack }) => stack)],

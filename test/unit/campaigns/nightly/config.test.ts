@@ -1,4 +1,6 @@
 import { expect } from 'chai';
+import { resultsIn } from '../../../../bench/results-tables.ts';
+import { builtInFailureOf } from '../../../../lab/cli/nights/built-in-failure.ts';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { scenarios, stacks } from '../../../../lab/cli/registry.ts';
@@ -66,13 +68,32 @@ describe('nightly.yaml', () => {
     expect(() => parseNightConfig(rows.join('\n'))).to.throw(UsageError, /alias/);
   });
 
-  it('has a commented example in docs/nightly.example.yaml that makes a night', () => {
-    const read = parseNightConfig(readFileSync(`${docs}nightly.example.yaml`, 'utf8'));
-    expect(read.config.rules).to.deep.equal(defaultNight.config.rules);
-    const provider = { name: 'qemu' as const, capabilities: new Set(capabilities) };
-    const { cells } = nightMatrix(read, {}, { stacks, scenarios, provider });
-    expect(cells.map(({ cell }) => cell.key)).to.include('pacemaker-centos7+fenced/kill-corosync');
-    expect(cells.length).to.be.greaterThan(10);
+  const example = readFileSync(`${docs}nightly.example.yaml`, 'utf8');
+  const provider = { name: 'qemu' as const, capabilities: new Set(capabilities) };
+  const cellsOf = (text: string) =>
+    nightMatrix(parseNightConfig(text), {}, { stacks, scenarios, provider }).cells;
+
+  it('has an example that leaves the stack and the provider to lab.yaml', () => {
+    const { config } = parseNightConfig(example);
+    expect(config).to.not.have.any.keys('stacks', 'settings', 'provider');
+    expect(config.rules).to.deep.equal(defaultNight.config.rules);
+  });
+
+  it('has an example whose cells all pass in docs/results.md, or are known failures', () => {
+    const results = resultsIn(readFileSync(`${docs}results.md`, 'utf8'));
+    const cells = cellsOf(example);
+    expect(cells).to.have.length(2 * stacks.length);
+    for (const planned of cells) {
+      const { key } = planned.cell;
+      const isKnownToFail = builtInFailureOf(planned) !== undefined;
+      expect(planned.cell.settings, key).to.deep.equal({});
+      expect(results.get(key)?.split(' ')[0], key).to.equal(isKnownToFail ? '**fail**' : 'pass');
+    }
+  });
+
+  it('has an example whose keys in comments are valid too', () => {
+    const all = example.replaceAll(/^# (?=\w+:(?: |$)(?!\$)|  )/gm, '');
+    expect(cellsOf(all).map(({ cell }) => cell.key)).to.include('heartbeat-sarge+slow/link-flap');
   });
 });
 
