@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Provider } from '../../provider.ts';
+import { withCommands } from '../../results/command-settings.ts';
 import { isRunOf, type Night, type NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { resolveSettings } from '../../stack/settings.ts';
@@ -7,6 +8,7 @@ import { nightNamed, readNights } from '../../store/night-files.ts';
 import { openStore } from '../../store/open-store.ts';
 import { named } from '../../util/input/did-you-mean.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
+import { concealedCommand } from '../../util/files/private-commands.ts';
 import { idTime } from '../../util/ids/id-time.ts';
 import type { LoadedNightConfig } from './config.ts';
 import { nightMatrix, type Matrix, type NightOverrides, type PlannedCell } from './matrix.ts';
@@ -180,7 +182,14 @@ function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCel
   return cells.map(({ estimate: _estimate, builtInFailure: _failure, ...cell }) => {
     const stack = named('stack', cell.stack, stacks);
     const scenario = named('scenario', cell.scenario, scenarios);
-    return { cell, stack, scenario, settings: resolveSettings(stack, cell.edition, cell.settings) };
+    // Older nights have whole commands.
+    const concealed = { ...cell, settings: withCommands(cell.settings, concealedCommand) };
+    return {
+      cell: concealed,
+      stack,
+      scenario,
+      settings: resolveSettings(stack, cell.edition, cell.settings),
+    };
   });
 }
 

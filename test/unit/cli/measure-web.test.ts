@@ -91,9 +91,10 @@ describe('lab measure on a web server', function () {
     inFolder(async (folder) => {
       const [secret, other] = [randomUUID(), randomUUID()];
       const seen = new Set<string>();
-      const server = await webServer((_, { url = '' }) =>
-        seen.add(url) && url.startsWith('/helth') ? 404 : 200,
-      );
+      const server = await webServer((_, { url = '' }) => {
+        seen.add(url);
+        return url.startsWith('/helth') ? 404 : 200;
+      });
       const listProcesses = `cat /proc/[0-9]*/cmdline >>${join(folder, 'processes')}`;
       const drill = async (path: string) => {
         const args = ['measure', server.url + path, '--for', '1s', '--', listProcesses];

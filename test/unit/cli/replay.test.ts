@@ -49,6 +49,13 @@ describe('lab replay refuses', () => {
       says: 'ran on your own stack mine, and its cluster is gone',
     },
     {
+      what: 'a client whose whole command is on another computer',
+      record: { ...virtual, settings: { 'client.command': 'curl … #id:0123456789abcdef' } },
+      says: /only a part of the command "curl …", and .*0123456789abcdef with the rest is missing/,
+      hints: 'copy that file',
+      code: 69,
+    },
+    {
       what: 'a moment that the run does not have',
       record: virtual,
       argv: ['--until', 'promotion'],
