@@ -24,3 +24,6 @@ export interface Command {
   restarts: string | null;
   why?: string;
 }
+
+/** For the `why` of such a command. */
+export const notTried = 'lab has not tried these commands on a running cluster.';

@@ -11,6 +11,7 @@ import { operationName, tunablesOf } from '../tunables.ts';
 import { changedTunables, fenceHandlersFor } from '../tuned-files.ts';
 import { editsOfKind, type Edit, type OperationEdit } from './edit.ts';
 import { forDrbdVersion } from './drbd-version.ts';
+import { timeIn, withTime } from './languages/nfsd-args.ts';
 
 /** Splits `name=value`. */
 export function assignmentOf(text: string): [name: string, value: string] {
@@ -117,14 +118,13 @@ function nfsEdits(
   value: string,
   earlier: readonly Edit[],
 ): Edit[] {
-  const flag = new RegExp(`((?:${name === 'lease-time' ? '-L' : '-G'}|--${name})[ =]*)\\d+`);
   const ofAgents = resourcesOf(configuration, 'nfs').flatMap(({ id, params }): Edit[] => {
     const edited = editsOfKind(earlier, 'param').findLast(
       (each) => each.id === id && each.name === 'nfsd_args',
     );
     const args = edited?.value ?? valueOf(params, 'nfsd_args') ?? '';
-    if (!flag.test(args)) return [];
-    const changed = args.replace(flag, (_, start: string) => start + value);
+    if (timeIn(args, name) === undefined) return [];
+    const changed = withTime(args, name, value);
     return [{ kind: 'param', id, isFenceDevice: false, name: 'nfsd_args', value: changed }];
   });
   return [...ofAgents, { kind: 'nfs.conf', name, value }];

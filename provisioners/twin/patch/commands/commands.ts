@@ -1,14 +1,13 @@
 // The commands that make the edits of a patch take effect in the running cluster.
 import type { Configuration } from '../../../../lab/own-cluster/cluster.ts';
-import { resourcesOf, startedBefore } from '../../../../lab/own-cluster/resources.ts';
-import { nameOf, secondsOf, sourcesOf, valueOf, type Source } from '../../../../lab/own-cluster/source.ts';
+import { secondsOf, sourcesOf, valueOf, type Source } from '../../../../lab/own-cluster/source.ts';
 import { reloadCommand, whyTwoReloads } from '../../../../lab/software/corosync/reload.ts';
 import { shellQuote } from '../../../../lab/util/programs/shell-quote.ts';
 import { secretStandIn } from '../../../../lab/util/text/secrets.ts';
-import type { Command } from '../change.ts';
-import { nfsFiles } from '../edit-files.ts';
+import { notTried, type Command } from '../change.ts';
 import { editsOfKind, isCibEdit, type Edit } from '../edit.ts';
 import { corosyncCheck } from './corosync-check.ts';
+import { changesNfsTimes, nfsCommands } from './nfs.ts';
 import { pacemakerCommands } from './pacemaker.ts';
 
 /** Returns the commands in a safe order. For example, dopd must run before DRBD calls it. */
@@ -18,7 +17,10 @@ export function commandsFor(configuration: Configuration, edits: readonly Edit[]
     ...heartbeatCommands(configuration, edits),
     ...keepalivedCommands(configuration, edits),
     ...drbdCommands(configuration, edits),
-    ...pacemakerCommands(configuration, edits.filter(isCibEdit)),
+    ...pacemakerCommands(
+      configuration,
+      edits.filter(isCibEdit).filter((each) => !changesNfsTimes(each, edits)),
+    ),
     ...nfsCommands(configuration, edits),
     ...clientCommands(edits),
   ];
@@ -32,8 +34,6 @@ function editFirst(what: string, edits: readonly string[], sources: readonly Sou
     : '';
   return `First edit ${what} on every server: ${edits.join('; ')}.${warning}`;
 }
-
-const notTried = 'lab has not tried these commands on a running cluster.';
 
 const pairsOf = (edits: readonly { name: string; value: string }[]): string[] =>
   edits.map(({ name, value }) => `${name} ${value}`);
@@ -157,53 +157,6 @@ function drbdCommands(configuration: Configuration, all: readonly Edit[]): Comma
       why: editFirst("DRBD's files", pairsOf(edits), sourcesOf(configuration, 'drbd')),
     },
   ];
-}
-
-/** Clients must learn a shorter lease before the grace period shrinks, or they would come too late for their locks. */
-function nfsCommands(configuration: Configuration, all: readonly Edit[]): Command[] {
-  const edits = editsOfKind(all, 'nfs.conf');
-  const setting = (name: string, why: string): Command[] =>
-    edits
-      .filter((each) => each.name === name)
-      .map((edit) => {
-        const file = nfsFiles(configuration, edit)
-          .map(nameOf)
-          .find((each) => each !== 'nfs.conf');
-        const option = file === undefined ? '' : `--file ${shellQuote(`/etc/nfs.conf.d/${file}`)} `;
-        return {
-          on: 'every server',
-          command: `nfsconf ${option}--set nfsd ${name} ${edit.value}`,
-          restarts: null,
-          why,
-        };
-      });
-  const lease = setting(
-    'lease-time',
-    'Without nfsconf, write the option into the section [nfsd] of /etc/nfs.conf.',
-  );
-  const grace = setting('grace-time', 'This takes effect at the next start of the NFS server.');
-  return [...lease, ...(lease.length > 0 ? [restartNfs(configuration)] : []), ...grace];
-}
-
-function restartNfs(configuration: Configuration): Command {
-  const why = 'Clients must learn the new lease time while the grace period is still the old one.';
-  const [server] = configuration.cib === undefined ? [] : resourcesOf(configuration, 'nfs');
-  if (server === undefined)
-    return {
-      on: 'every server',
-      command: 'systemctl try-restart nfs-server',
-      restarts: 'the NFS server',
-      why,
-    };
-  const restarted = resourcesOf(configuration).filter(
-    (each) => each === server || startedBefore(configuration, each).includes(server),
-  );
-  return {
-    on: 'one server',
-    command: `crm_resource --restart --resource ${server.id}`,
-    restarts: restarted.map(({ id }) => id).join(', '),
-    why,
-  };
 }
 
 /** The settings of a twin that describe how the clients mount. */

@@ -219,6 +219,7 @@ describe('the changes of a patch', function () {
       expect(patch.commands.map(({ command }) => command)).to.deep.equal([
         'nfsconf --set nfsd lease-time 20',
         'crm_resource --restart --resource nfsd',
+        'crm_resource --wait && sleep 90',
         'nfsconf --set nfsd grace-time 30',
       ]);
       expect(patch.set).to.include.members(['nfs.graceTime=30', 'nfs.leaseTime=20']);
