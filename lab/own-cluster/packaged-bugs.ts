@@ -2,11 +2,18 @@ import { basename } from 'node:path/posix';
 import type { Configuration, Resource } from './cluster.ts';
 import { managerOf, resourcesOf } from './resources.ts';
 import { sourcesOf, valueOf, type Place } from './source.ts';
-import { versionOf } from './versions.ts';
+import { isOlderThan, versionOf } from './versions.ts';
 
 /** A bug in a package of Debian, which a twin corrects unless the user's servers run that release. */
 export interface PackagedBug {
   releases: readonly number[];
+  /** Set if other systems can have the bug too. */
+  versions?: {
+    /** Continues "If your servers run". */
+    text: string;
+    /** Returns undefined if the files do not show these versions. */
+    areInstalled: (configuration: Configuration) => boolean | undefined;
+  };
   /** The part that has the bug, e.g. `portblock`. */
   part: string;
   /** Continues a sentence that begins with the part. */
@@ -20,7 +27,7 @@ export interface PackagedBug {
 }
 
 /** Returns the resources that run an agent as it is packaged. */
-function packaged(configuration: Configuration, type: string): Resource[] {
+export function packaged(configuration: Configuration, type: string): Resource[] {
   const hasOwnCopy = configuration.sources.some(({ file }) => basename(file) === type);
   return resourcesOf(configuration).filter(
     (each) => !hasOwnCopy && each.type === type && /^(?:ocf:)?heartbeat:/.test(each.agent),
@@ -30,6 +37,16 @@ function packaged(configuration: Configuration, type: string): Resource[] {
 const nfsWithSharedState = (configuration: Configuration): Resource | undefined =>
   packaged(configuration, 'nfsserver').find(({ params }) => valueOf(params, 'nfs_shared_infodir'));
 
+export const usePortblockCopy =
+  "Use ocf:lab:portblock, the corrected copy that docs/portblock.md describes; 'lab plan pacemaker-nfs' prints the command that installs it.";
+
+function handlerMisreadsPacemaker(configuration: Configuration): boolean | undefined {
+  const hasUtils = versionOf(configuration, 'drbd-utils') !== undefined;
+  if (hasUtils && !isOlderThan(configuration, 'drbd-utils', '9.28')) return false;
+  if (isOlderThan(configuration, 'Pacemaker', '2.1.7')) return false;
+  return hasUtils && versionOf(configuration, 'Pacemaker') !== undefined ? true : undefined;
+}
+
 const cannotMove = 'A planned move can fail, because the disk cannot be unmounted.';
 
 export const packagedBugs = {
@@ -38,8 +55,7 @@ export const packagedBugs = {
     part: 'portblock',
     flaw: 'does not find its own iptables rule',
     consequence: 'The port stays closed, and no client can connect.',
-    remedy:
-      'Use the portblock of resource-agents 4.16 or newer. If you set tickle_dir, check that this folder exists.',
+    remedy: `${usePortblockCopy} With heartbeat, that page has a correction of the packaged agent.`,
     isFatal: true,
     placeIn: (configuration) => packaged(configuration, 'portblock')[0]?.at,
   },
@@ -106,12 +122,17 @@ export const packagedBugs = {
   },
   fencePeer: {
     releases: [13],
+    versions: {
+      text: 'Pacemaker 2.1.7 or newer with drbd-utils before 9.28, as Debian 13 does',
+      areInstalled: handlerMisreadsPacemaker,
+    },
     part: 'crm-fence-peer.sh',
-    flaw: 'does not recognise that Pacemaker 3 has fenced a server',
+    flaw: 'does not recognise that Pacemaker has fenced a server',
     consequence: 'Writes or the takeover wait for another 90 s.',
-    remedy: 'Use the script of a drbd-utils that supports Pacemaker 3.',
+    remedy: 'Use drbd-utils 9.28 or newer. Before that, crm-fence-peer.9.sh has the same flaw.',
     isFatal: false,
-    placeIn: ({ cib, drbd }) => cib && drbd?.lines.find(({ text }) => text.includes('crm-fence-peer.sh'))?.at,
+    placeIn: ({ cib, drbd }) =>
+      cib && drbd?.lines.find(({ text }) => /crm-fence-peer(?:\.9)?\.sh/.test(text))?.at,
   },
   heartbeatUnit: {
     releases: [12, 13],
@@ -146,8 +167,13 @@ export function debianReleaseOf(configuration: Configuration): number | 'other' 
 }
 
 /** Returns whether the user's servers have a bug; undefined if the files do not show it. */
-export function hasBug(configuration: Configuration, { releases }: PackagedBug): boolean | undefined {
+export function hasBug(
+  configuration: Configuration,
+  { releases, versions }: PackagedBug,
+): boolean | undefined {
   const release = debianReleaseOf(configuration);
+  const byVersions = versions?.areInstalled(configuration);
+  if (byVersions !== undefined || (versions !== undefined && release === 'other')) return byVersions;
   return release === undefined ? undefined : release !== 'other' && releases.includes(release);
 }
 

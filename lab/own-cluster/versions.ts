@@ -10,11 +10,12 @@ const versionPattern = (names: string): RegExp =>
 const patterns = {
   system: /^(?:PRETTY_NAME=|Distribution: )"?([^"]+)/,
   DRBD: versionPattern('version|drbd-dkms|kmod-drbd\\w*|drbd-kmp-default'),
+  'drbd-utils': versionPattern('drbd\\w*-utils'),
   Pacemaker: versionPattern('pacemaker'),
   Corosync: versionPattern('corosync'),
   heartbeat: versionPattern('heartbeat'),
   keepalived: versionPattern('keepalived'),
-  'resource-agents': versionPattern('resource-agents'),
+  'resource-agents': versionPattern('resource-agents(?:-base|-extra)?'),
   'nfs-utils': versionPattern('nfs-utils|nfs-kernel-server'),
 };
 export type Software = keyof typeof patterns;

@@ -3,7 +3,7 @@
 import type { BugName } from '../../lab/own-cluster/packaged-bugs.ts';
 import { messageWritesEdit } from '../parts/heartbeat/heartbeat-steps.ts';
 import { nfsResourceScript } from '../parts/nfs/nfs-server.ts';
-import { fencePeerEdit } from '../parts/pacemaker/pacemaker-steps.ts';
+import { fencePeerCheck, fencePeerEdit } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockEdit } from '../parts/pacemaker/portblock-agent.ts';
 
 export const iscsiTarget = '/usr/lib/ocf/resource.d/heartbeat/iSCSITarget';
@@ -67,8 +67,8 @@ export const correctionCommands: Record<BugName, CorrectionCommand> = {
       ].join('\n'),
   },
   fencePeer: {
-    command: () => `grep -qF '[1-9]*) crmd=online' /usr/lib/drbd/crm-fence-peer.sh || ${fencePeerEdit}`,
-    note: afterUpgrade,
+    command: () => `${fencePeerEdit}\n${fencePeerCheck}`,
+    note: `The last line names any script that is still not corrected. lab has tried the corrected script for DRBD 9, but not on a running cluster. ${afterUpgrade}`,
   },
   heartbeatUnit: {
     command: () =>

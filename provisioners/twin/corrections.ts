@@ -16,7 +16,7 @@ import { allEditions, oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockAgent, portblockStep } from '../parts/pacemaker/portblock-agent.ts';
-import { initiatorsEdit, iscsiTarget, portalEdit } from './correction-commands.ts';
+import { correctionCommands, initiatorsEdit, iscsiTarget, portalEdit } from './correction-commands.ts';
 import type { Layout } from './layout.ts';
 import { always } from './occasions.ts';
 import { implementationOf } from './services/iscsi-implementation.ts';
@@ -89,8 +89,10 @@ const corrections: readonly Correction[] = [
       resourcesOf(configuration, 'portblock').find(({ agent }) => agent !== portblockAgent)?.at,
     when: always,
     steps: (nodes) => [
-      portblockStep(nodes, packagedHint),
-      run(nodes, 'Replace the packaged portblock agent', [`cd ${agents}`, 'cp lab/portblock heartbeat/']),
+      run(nodes, 'Let portblock find its rule', [
+        correctionCommands.portblock.command(),
+        checkEdit(`${agents}/heartbeat/portblock`, ['^DROP${w}[a-z0-9]*', '^DROP${w}${prot}'], packagedHint),
+      ]),
     ],
   },
   {
@@ -182,5 +184,5 @@ export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] 
     );
     return steps?.(nodes) ?? [];
   });
-  return [...(copy === undefined ? [] : [portblockStep(nodes, packagedHint)]), ...ofBugs];
+  return [...(copy === undefined ? [] : [portblockStep(nodes)]), ...ofBugs];
 }

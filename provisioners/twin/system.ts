@@ -17,6 +17,7 @@ export const systems: Readonly<Record<NonNullable<TwinOptions['system']>, System
     versions: {
       system: 'Debian GNU/Linux 12 (bookworm)',
       DRBD: '8.4.11',
+      'drbd-utils': '9.22.0',
       Pacemaker: '2.1.5',
       Corosync: '3.1.7',
       heartbeat: '3.0.6',
@@ -32,6 +33,7 @@ export const systems: Readonly<Record<NonNullable<TwinOptions['system']>, System
     versions: {
       system: 'Debian GNU/Linux 13 (trixie)',
       DRBD: '8.4.11',
+      'drbd-utils': '9.22.0',
       Pacemaker: '3.0.0',
       Corosync: '3.1.9',
       heartbeat: '3.0.6',

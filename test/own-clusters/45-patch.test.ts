@@ -17,7 +17,7 @@ import {
 } from '../unit/provisioners/twin/patch/clusters.ts';
 import { allChanges, audited, filesIn, patched, setting } from '../unit/provisioners/twin/patch/patched.ts';
 import { clusterOf } from '../unit/provisioners/twin/planned-twin.ts';
-import { filesOf, folderWith, published, sandbox, tools, type Files } from './files.ts';
+import { edited, filesOf, folderWith, published, sandbox, tools, type Files } from './files.ts';
 
 const { signal } = new AbortController();
 const program = (name: string): string =>
@@ -36,8 +36,8 @@ carry_out('start', cib)
 cib.set('validate-with', schema)
 ElementTree.ElementTree(cib).write('/tmp/cib.xml')
 write('/tmp/crm.conf', '[core]\\nignore_missing_metadata = yes\\n')
-# The tools work on a file, on a machine that is no node and has no fence agents.
-wrappers = """pcs() { if [ $1 = stonith ]; then set -- "$@" --force; fi; command pcs -f $CIB_file "$@"; }
+# The tools work on a file, on a machine that is no node, and has neither fence agents nor lab's portblock.
+wrappers = """pcs() { case "$*" in stonith*|*ocf:lab:*) set -- "$@" --force; esac; command pcs -f $CIB_file "$@"; }
 crm() { command crm --force "$@"; }
 crm_attribute() { command crm_attribute "$@" --node nfs1; }
 """
@@ -94,12 +94,6 @@ async function expectCommandsMatch(files: Files, changes: FileChange[]): Promise
 }
 
 describe('a patch', () => {
-  /** The sandbox has only the packaged portblock, which a patch uses on this system. */
-  const onRocky = (files: Files): Files => ({
-    ...files,
-    'etc/os-release': 'PRETTY_NAME="Rocky Linux 9.4"\n',
-  });
-
   for (const [name, { files, set }] of Object.entries(awkwardFiles))
     it(`applies with git and with patch to ${name}`, async () => {
       const { diff, folder } = await patched(await tools(), files, setting(...set));
@@ -113,8 +107,7 @@ describe('a patch', () => {
       }
     });
 
-  for (const [name, original] of Object.entries(languages)) {
-    const files = onRocky(original);
+  for (const [name, files] of Object.entries(languages)) {
     it(`has commands that do what its diff does, and restart what they announce, in ${name} [long]`, async () => {
       await expectCommandsMatch(files, [
         setting(...pacemakerSettings),
@@ -128,10 +121,15 @@ describe('a patch', () => {
     });
   }
 
+  it('has commands that set a parameter whose value looks like options [long]', async () => {
+    const files = edited(inCrm, 'crm.txt', 'nfsd nfsserver', '$& params nfsd_args="-L 90 -G 90"');
+    await expectCommandsMatch(files, [setting('nfs.leaseTime=30')]);
+  });
+
   for (const kind of ['address-last', 'portblock'])
     it(`announces what ${kind} alone restarts [long]`, async () => {
       await expectCommandsMatch(
-        onRocky(inCrm),
+        inCrm,
         recipes.filter(({ recipe }) => recipe?.kind === kind),
       );
     });

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { wakeClients } from '../../../provisioners/twin/patch/portblock.ts';
+import { wakeClients, whyNoPortblock } from '../../../provisioners/twin/patch/portblock.ts';
 import { remediesOf } from '../../../provisioners/twin/patch/remedies.ts';
 import { writePatch } from '../../../provisioners/twin/patch/write-patch.ts';
 import type { Change, Subject, Variant } from '../../campaigns/tune/subject.ts';
@@ -114,6 +114,7 @@ function assumptionsOf(
       ? []
       : [`Both sides also ran with ${others.join(' ')}, which is not in the patch.`]),
     ...[detectionRulesOf(cluster).whyKeepDetection ?? []].flat(),
+    ...whyNoPortblock(cluster),
     ...findings.filter(isGap).map((gap) => `The audit is incomplete at ${placeText(gap)}: ${gap.message}`),
   ];
 }

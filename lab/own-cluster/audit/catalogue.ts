@@ -23,8 +23,8 @@ const entries = {
     source: 'pacemaker-fenced(7), pcmk_delay_base',
   },
   'packaged-bug': {
-    finds: "the cluster meets a bug in one of Debian's agents or units, which a twin may correct",
-    source: 'runs of twins with agents=packaged; ClusterLabs/resource-agents, pull request 1924',
+    finds: 'the cluster meets a bug in a packaged agent or unit, which a twin may correct or lack',
+    source: 'runs of twins with agents=packaged; ClusterLabs/resource-agents, pull requests 1924 and 2086',
   },
   'loopback-name': {
     finds: 'a name that Corosync uses resolves to the loopback network, which a twin corrects',

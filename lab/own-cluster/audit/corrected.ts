@@ -1,21 +1,28 @@
 // Finds what a twin would correct, so that a pass of the twin says nothing about it.
+import type { Configuration } from '../cluster.ts';
 import { hostEntriesOf } from '../formats/hosts.ts';
 import { peerNamesOf } from '../nodes.ts';
 import { hasBug, mayHaveBug, packagedBugs, type PackagedBug } from '../packaged-bugs.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
+import { newerPortblock } from './newer-portblock.ts';
 
 const hiddenByTwin = 'The twin corrects this, so its runs do not show it.';
 
-export const packagedBug: Rule = (configuration) =>
+export const packagedBug: Rule = (configuration) => [
+  ...correctedBugs(configuration),
+  ...newerPortblock(configuration),
+];
+
+const correctedBugs = (configuration: Configuration): AuditFinding[] =>
   Object.values(packagedBugs).flatMap((bug: PackagedBug) => {
     const at = bug.placeIn(configuration);
     if (at === undefined || !mayHaveBug(configuration, bug)) return [];
-    const { releases, part, flaw, consequence, remedy } = bug;
-    const system = `Debian ${releases.join(' or ')}`;
+    const { releases, versions, part, flaw, consequence, remedy } = bug;
+    const system = versions?.text ?? `Debian ${releases.join(' or ')}`;
     const isSure = hasBug(configuration, bug) === true;
     return finding('packaged-bug', severityOf(bug, isSure), at, {
       message: isSure
-        ? `On your release of Debian, ${part} ${flaw}.`
+        ? `${versions ? 'With your versions' : 'On your release of Debian'}, ${part} ${flaw}.`
         : `If your servers run ${system}, ${part} ${flaw}.`,
       consequence: isSure ? consequence : `${consequence} ${hiddenByTwin}`,
       remedy,

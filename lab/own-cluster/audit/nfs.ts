@@ -5,14 +5,15 @@ import {
   exportsWithClientList,
   isBelow,
   isInPlainClone,
-  kindOf,
   movingWith,
   resourcesOf,
 } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
+import { isOlderThan } from '../versions.ts';
 import { earlyAddresses, type DataService } from './early-addresses.ts';
 import { finding, type Rule } from './finding.ts';
 import { missingConstraintSeverity } from './placement.ts';
+import { privateFolder } from './private-folder.ts';
 
 export const clientList: Rule = (configuration) =>
   exportsWithClientList(configuration).map(({ id, params, at }) =>
@@ -63,7 +64,7 @@ export const stateStaysBehind: Rule = (configuration) => {
           remedy:
             configuration.cib === undefined
               ? 'Link /var/lib/nfs to a folder on such a disk. If it already is such a link, include it in the files that you audit.'
-              : 'Start ocf:heartbeat:nfsserver after the file system, with nfs_shared_infodir on it.',
+              : 'Start ocf:heartbeat:nfsserver after the file system, with nfs_shared_infodir on it, in a folder that is neither exported nor used by another service.',
           set: settingsThatMoveState(configuration, server),
         }),
       ),
@@ -96,37 +97,50 @@ export const serverScope: Rule = (configuration) =>
         ['4.1', '4.2'].some((each) => isOn(valueOf(configuration.nfsConf, `nfsd.vers${each}`) ?? 'y')) &&
         isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y'),
     )
-    .map(({ id, agent, at }) =>
-      finding('server-scope', 'note', at, {
-        message: `${id} sets no server scope, so each server reports its own host name as the scope.`,
+    .map((server) => {
+      const isIgnored = optionOf(effectiveParams(server), 'nfs_server_scope') !== undefined;
+      return finding('server-scope', 'note', server.at, {
+        message: isIgnored
+          ? `${server.id} sets nfs_server_scope, which your release of resource-agents ignores, unless your distribution has added it.`
+          : `${server.id} sets no server scope, so each server reports its own host name as the scope.`,
         consequence:
           'Clients with NFSv4.1 or later then lose their locks at a failover, although the NFS state moves.',
         remedy:
-          'Set nfs_server_scope, or scope in [nfsd] of nfs.conf, to the same name on all servers, unless nfs-server.service does that already.',
-        set: agent.startsWith('ocf:') ? [`${id}.nfs_server_scope=nfs`] : [],
-      }),
-    );
+          'Give all servers the same scope, unless nfs-server.service does that already: with nfs_server_scope (resource-agents 4.10 or newer), ' +
+          'or with scope in [nfsd] of nfs.conf, if rpc.nfsd(8) lists that option.',
+        set: settingsOfScope(configuration, server),
+        ...(isIgnored && { isNotReproducedByTwin: true }),
+      });
+    });
 
 /** Only OCF agents receive parameters. Those of a systemd unit or an init script have no effect. */
 const effectiveParams = (server?: Resource) => (server?.agent.startsWith('ocf:') ? server.params : []);
 
-function scopeOf({ nfsConf }: Configuration, server: Resource): string | undefined {
-  return valueOf(effectiveParams(server), 'nfs_server_scope') ?? valueOf(nfsConf, 'nfsd.scope');
+/** nfs_server_scope came with resource-agents 4.10. */
+const takesScope = (configuration: Configuration, { agent }: Resource): boolean =>
+  agent.startsWith('ocf:') && !isOlderThan(configuration, 'resource-agents', '4.10');
+
+function scopeOf(configuration: Configuration, server: Resource): string | undefined {
+  const ofAgent = takesScope(configuration, server) ? valueOf(server.params, 'nfs_server_scope') : undefined;
+  return ofAgent ?? valueOf(configuration.nfsConf, 'nfsd.scope');
+}
+
+function settingsOfScope(configuration: Configuration, server: Resource): string[] {
+  const isNeeded = takesScope(configuration, server) && scopeOf(configuration, server) === undefined;
+  return isNeeded ? [`${server.id}.nfs_server_scope=nfs`] : [];
 }
 
 /**
  * Returns the settings that put an NFS server's state on its file system. Only for an uncloned OCF resource
- * without nfs_shared_infodir.
+ * without nfs_shared_infodir, and only if there is a safe place for that folder.
  */
 function settingsThatMoveState(configuration: Configuration, server: Resource): string[] {
   const { id, agent, params } = server;
-  const mount = movingWith(configuration, server).find((each) => kindOf(each) === 'filesystem');
-  if (!mount || isInPlainClone(server) || !agent.startsWith('ocf:') || optionOf(params, 'nfs_shared_infodir'))
+  if (isInPlainClone(server) || !agent.startsWith('ocf:') || optionOf(params, 'nfs_shared_infodir'))
     return [];
-  return [
-    `${id}.nfs_shared_infodir=${valueOf(mount.params, 'directory') ?? ''}/nfsinfo`,
-    ...(scopeOf(configuration, server) === undefined ? [`${id}.nfs_server_scope=nfs`] : []),
-  ];
+  const { folder } = privateFolder(configuration, movingWith(configuration, server), 'nfsinfo');
+  if (folder === undefined) return [];
+  return [`${id}.nfs_shared_infodir=${folder}`, ...settingsOfScope(configuration, server)];
 }
 
 /**
@@ -197,7 +211,8 @@ export const addressBeforeExport: Rule = (configuration, toolResults) =>
       consequence: hasSafeAddress
         ? 'If clients mount this address, they reach a server without the export, and get EACCES or ESTALE, even on a hard mount.'
         : 'Clients reach a server without the export, and get EACCES or ESTALE, even on a hard mount.',
-      remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is active.',
+      remedy:
+        'Start the address last, or keep port 2049 closed until the export is active, as docs/portblock.md describes.',
       // The report of a run cites this finding only if one of these exports was missing.
       about: shares.map(({ id }) => id),
       earlyAddress: address.id,

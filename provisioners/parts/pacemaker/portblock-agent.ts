@@ -1,9 +1,7 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
+import { guestCommands } from '../../../lab/util/programs/guest-program.ts';
 import { clients, first } from '../cluster/machines.ts';
-import { checkEdit, packagedVersionHint } from '../guest/check-edit.ts';
 import { run, wait } from '../guest/steps.ts';
-
-const agents = '/usr/lib/ocf/resource.d';
 
 interface PortblockLayout {
   /** The service address. */
@@ -14,37 +12,35 @@ interface PortblockLayout {
 /** The name of lab's corrected copy of the portblock agent. */
 export const portblockAgent = 'ocf:lab:portblock';
 
-/** The script of sed that corrects the agent. It changes nothing in a newer one. */
+/**
+ * The script of sed that lets the agent find its rule. In resource-agents 4.12, it looks for `DROP tcp`, but
+ * iptables 1.8.9 prints `DROP 6` (ClusterLabs/resource-agents, pull request 1924). Newer agents stay as they are.
+ */
 export const portblockEdit = 's/\\^DROP${w}${1}/^DROP${w}[a-z0-9]*/';
 
+/** The lines of the command that makes `portblockAgent` from the packaged agent, tries it, and installs it. */
 export const portblockCopyCommands: readonly string[] = [
-  `mkdir -p ${agents}/lab`,
-  `sed '${portblockEdit}' ${agents}/heartbeat/portblock > ${agents}/lab/portblock`,
-  `chmod 755 ${agents}/lab/portblock`,
+  "unshare --net sh <<'END'",
+  ...guestCommands(new URL('install-portblock.sh', import.meta.url), { ruleEdit: portblockEdit }),
+  'END',
 ];
 
-/**
- * Copies the agent `portblock` with a correction. The agent in resource-agents 4.12 looks for its rule as
- * `DROP tcp`, but iptables 1.8.9 prints `DROP 6`. So it never finds the rule, and never removes it
- * (ClusterLabs/resource-agents, pull request 1924).
- */
-export function portblockStep(servers: readonly string[], hint = packagedVersionHint): PlanStep {
-  // The agent of Debian 13 needs no change, because its `prot` already matches both forms.
-  const workingPatterns = ['^DROP${w}[a-z0-9]*', '^DROP${w}${prot}'];
-  return run(
-    servers,
-    'Install a corrected copy of the agent portblock',
-    [...portblockCopyCommands, checkEdit(`${agents}/lab/portblock`, workingPatterns, hint)],
-    {
-      why: 'The packaged agent does not recognise the rules of iptables 1.8.9, and would leave the port closed.',
-    },
-  );
+export const whyPortblockCopy =
+  'Depending on its version, the packaged portblock leaves the port closed after a failover. ' +
+  'This command makes a corrected copy, which upgrades do not change, and tries it in a network namespace of its own. ' +
+  'If it fails, do not continue. Repeat it on every server that you add or reinstall.';
+
+export function portblockStep(servers: readonly string[]): PlanStep {
+  const command = portblockCopyCommands.join('\n');
+  return run(servers, 'Install a corrected copy of the agent portblock', [command], {
+    why: whyPortblockCopy,
+  });
 }
 
 /**
  * Returns the parameters of the first and the last member of a group. They keep the NFS port blocked while
  * the other members start and stop, and then reset the TCP connections that the previous server has listed in
- * `connectionsDirectory`.
+ * `connectionsDirectory`. They are only safe with `portblockAgent`.
  */
 export function portblockParams({
   service,

@@ -12,7 +12,7 @@ import { editDrbd, resourcesWithOption } from './languages/drbd.ts';
 import { editHaCf, editHaresources } from './languages/heartbeat.ts';
 import { editKeepalived } from './languages/keepalived.ts';
 import { editNfsConf } from './languages/nfs-conf.ts';
-import { addPcsCommand, editPcsCommand, editPcsSetup, pcsArguments } from './languages/pcs.ts';
+import { addPcsCommands, editPcsCommand, editPcsSetup, pcsCalls } from './languages/pcs.ts';
 import type { Splice } from './languages/splice.ts';
 import { hasOldPcs } from './commands/pacemaker.ts';
 import { fileBehind, type UserFiles } from './user-files.ts';
@@ -152,7 +152,7 @@ function editPacemaker(workspace: Workspace, configuration: Configuration, edit:
     const isInPlace = sources
       .toReversed()
       .some((each) => edits(each, (text) => editPcsCommand(text, edit), true));
-    if (!isInPlace) edits(last, (text) => addPcsCommand(text, pcsArguments(edit, hasOldPcs(configuration))));
+    if (!isInPlace) edits(last, (text) => addPcsCommands(text, pcsCalls(edit, hasOldPcs(configuration))));
   } else {
     const isDone =
       sources.toReversed().some((each) => edits(each, (text) => editCrmsh(text, edit, false))) ||

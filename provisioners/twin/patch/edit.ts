@@ -4,7 +4,7 @@ export interface NewResource {
   id: string;
   agent: string;
   params: Record<string, string>;
-  monitorInterval: string;
+  operations: { name: string; interval: string; timeout?: string }[];
 }
 
 /** A place in a group, next to one of its members. */

@@ -1,10 +1,21 @@
 // What the user's system must have before the patch, and the settings that give the twin the same.
 import { dirname } from 'node:path/posix';
 import type { Configuration, Resource } from '../../../lab/own-cluster/cluster.ts';
-import { hasBug, mayHaveBug, packagedBugs, type BugName } from '../../../lab/own-cluster/packaged-bugs.ts';
+import {
+  hasBug,
+  mayHaveBug,
+  packagedBugs,
+  type BugName,
+  type PackagedBug,
+} from '../../../lab/own-cluster/packaged-bugs.ts';
+import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { firstLineOf, isOn, valueOf } from '../../../lab/own-cluster/source.ts';
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
-import { portblockAgent, portblockCopyCommands } from '../../parts/pacemaker/portblock-agent.ts';
+import {
+  portblockAgent,
+  portblockCopyCommands,
+  whyPortblockCopy,
+} from '../../parts/pacemaker/portblock-agent.ts';
 import { correctionCommands } from '../correction-commands.ts';
 import type { Command } from './change.ts';
 import { dopdNeeds } from './dopd.ts';
@@ -25,20 +36,21 @@ export function needsOf(
   });
   const absent = names.filter((name) => hasBug(configuration, packagedBugs[name]) === false);
   const corrections = names.filter((name) => installed.includes(name) || absent.includes(name));
+  const hasNoBugOfDebian = names.every((name) => absent.includes(name) || 'versions' in packagedBugs[name]);
   const hasDopd = editsOfKind(edits, 'ha.cf', 'drbd').some(({ value }) =>
     /dopd|drbd-peer-outdater/.test(value),
   );
   return {
     needs: [
       ...drbdNeeds(configuration, edits),
+      ...scopeNeeds(configuration, edits),
+      ...portblockNeeds(configuration, edits),
       ...installed.flatMap((name) => correctionOf(configuration, name)),
-      ...portblockNeeds(edits),
       ...(hasDopd ? dopdNeeds : []),
     ],
-    set:
-      absent.length === names.length
-        ? ['agents=corrected']
-        : ['agents=packaged', ...(corrections.length > 0 ? [`corrections=${corrections.join('+')}`] : [])],
+    set: hasNoBugOfDebian
+      ? ['agents=corrected']
+      : ['agents=packaged', ...(corrections.length > 0 ? [`corrections=${corrections.join('+')}`] : [])],
   };
 }
 
@@ -61,15 +73,15 @@ function withEdits(configuration: Configuration, edits: readonly Edit[]): Config
 }
 
 function correctionOf(configuration: Configuration, name: BugName): Command[] {
-  const bug = packagedBugs[name];
+  const bug: PackagedBug = packagedBugs[name];
   const { command, note, restarts = null } = correctionCommands[name];
-  const system = `Debian ${bug.releases.join(' and ')}`;
+  const where = bug.versions ? `If you run ${bug.versions.text}` : `On Debian ${bug.releases.join(' and ')}`;
   const elsewhere = hasBug(configuration, bug) === true ? '' : ' On other systems, this does no harm.';
   const correction: Command = {
     on: 'every server',
     command: command(),
     restarts,
-    why: `On ${system}, ${bug.part} ${bug.flaw}. ${bug.consequence}${elsewhere}${note === undefined ? '' : ` ${note}`}`,
+    why: `${where}, ${bug.part} ${bug.flaw}. ${bug.consequence}${elsewhere}${note === undefined ? '' : ` ${note}`}`,
   };
   return restarts === null ? [correction] : withoutMonitors(configuration, correction);
 }
@@ -85,24 +97,21 @@ function withoutMonitors({ cib }: Configuration, command: Command): Command[] {
   return [{ ...maintenance(true), why }, command, maintenance(false)];
 }
 
-function portblockNeeds(edits: readonly Edit[]): Command[] {
+function portblockNeeds(configuration: Configuration, edits: readonly Edit[]): Command[] {
   const added = editsOfKind(edits, 'resource').map(({ resource }) => resource);
   const folders = new Set(added.flatMap(({ params }) => params['tickle_dir'] ?? []));
   if (folders.size === 0) return [];
-  const copy: Command = {
-    on: 'every server',
-    command: portblockCopyCommands.join('\n'),
-    restarts: null,
-    why: `On Debian 12, portblock ${packagedBugs.portblock.flaw}, and no client can connect. The patch uses this corrected copy, which survives upgrades, so every system needs it.`,
-  };
+  // Versions of the agent keep their state in different files, so a new copy may not find what the old one started.
+  const isInUse = resourcesOf(configuration).some(({ agent }) => agent === portblockAgent);
   return [
     {
       on: 'every server',
-      command: 'iptables -n -L INPUT >/dev/null',
-      restarts: null,
-      why: 'portblock needs iptables. If this fails, install it.',
+      command: portblockCopyCommands.join('\n'),
+      restarts: isInUse
+        ? 'the services that have portblock, if resource-agents has been upgraded since'
+        : null,
+      why: whyPortblockCopy,
     },
-    ...(added.some(({ agent }) => agent === portblockAgent) ? [copy] : []),
     ...[...folders].map((folder): Command => ({
       on: 'every server',
       command: `if mountpoint -q ${shellQuote(dirname(folder))}; then mkdir -p -m 700 ${shellQuote(folder)}; fi`,
@@ -110,6 +119,18 @@ function portblockNeeds(edits: readonly Edit[]): Command[] {
       why: 'portblock lists the connections of the clients in this folder. Only the active server creates it.',
     })),
   ];
+}
+
+/** Pacemaker accepts a parameter that the agent lacks, and the clients would still lose their locks. */
+function scopeNeeds(configuration: Configuration, edits: readonly Edit[]): Command[] {
+  const ids = editsOfKind(edits, 'param').flatMap(({ id, name }) => (name === 'nfs_server_scope' ? id : []));
+  const agents = resourcesOf(configuration).flatMap(({ id, agent }) => (ids.includes(id) ? agent : []));
+  return [...new Set(agents)].map((agent) => ({
+    on: 'every server',
+    command: `crm_resource --show-metadata ${shellQuote(agent)} | grep 'name="nfs_server_scope"'`,
+    restarts: null,
+    why: "The patch sets nfs_server_scope, which came with resource-agents 4.10. If this prints nothing, do not continue: add the output of 'dpkg -l' or 'rpm -qa' to your files, and tune again.",
+  }));
 }
 
 /** The versions of DRBD want the policy in different sections, and have different handlers. */

@@ -1,10 +1,8 @@
 // The recipe that wakes clients after a failover. Without it, they wait for their next retransmission.
 import { isIPv4 } from 'node:net';
-import { posix } from 'node:path';
+import { privateFolder } from '../../../lab/own-cluster/audit/private-folder.ts';
 import type { Configuration, OwnCluster, Resource } from '../../../lab/own-cluster/cluster.ts';
-import { hasBug, packagedBugs } from '../../../lab/own-cluster/packaged-bugs.ts';
 import {
-  isBelow,
   isInNoClone,
   kindOf,
   membersOf,
@@ -13,11 +11,21 @@ import {
   serviceKinds,
   startedBefore,
 } from '../../../lab/own-cluster/resources.ts';
-import { valueOf } from '../../../lab/own-cluster/source.ts';
+import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import { portblockAgent, portblockParams } from '../../parts/pacemaker/portblock-agent.ts';
 import type { FileChange } from './change.ts';
 import { membersAfter, type ConstraintEdit, type Edit, type NewResource } from './edit.ts';
 import { isPlacedDirectly, orderedGroupOf, unusedId } from './service-order.ts';
+
+const folderName = '.tickle';
+
+/**
+ * The monitor and the stop of `unblock` write to the disk, and a stop that fails gets the server fenced. DRBD may
+ * hold all writes for the 90 s that its handler waits for fencing.
+ */
+function diskWaitSeconds({ cib }: Configuration): number {
+  return Math.max(120, Math.ceil(secondsOf(valueOf(cib?.operationDefaults, 'timeout') ?? '0')) || 0);
+}
 
 /** Returns a change for each service address that portblock can protect, and does not protect yet. */
 export function wakeClients({ configurations: [configuration] }: OwnCluster): FileChange[] {
@@ -28,9 +36,23 @@ export function wakeClients({ configurations: [configuration] }: OwnCluster): Fi
     return {
       change: `wake the clients${addresses.length > 1 ? ` of ${address.id}` : ''} with portblock`,
       reason: 'after a takeover, clients wait for their next TCP retransmission, which comes later and later',
+      risk: `each server needs a copy of the agent, and a disk that hangs for ${diskWaitSeconds(configuration)} s fails the service`,
       source: 'ocf_heartbeat_portblock(7), tickle_dir',
       recipe: { kind: 'portblock', address: address.id, port },
     };
+  });
+}
+
+/** Says which services get no portblock because lab knows no safe place for its folder. */
+export function whyNoPortblock({ configurations: [configuration] }: OwnCluster): string[] {
+  if (configuration.cib === undefined) return [];
+  return resourcesOf(configuration, 'address').flatMap((address) => {
+    const service = movingWith(configuration, address);
+    if (portOf(service) === undefined || service.some((each) => kindOf(each) === 'portblock')) return [];
+    const { why } = privateFolder(configuration, service, folderName);
+    return why === undefined
+      ? []
+      : `portblock was not tried for ${address.id}. It needs a folder on the shared disk, but ${why}.`;
   });
 }
 
@@ -45,16 +67,6 @@ function portOf(service: readonly Resource[]): number | undefined {
     postgresql: valueOf(params, 'pgport') ?? '5432',
   });
   return service.map((each) => Number(portsByKind(each)[kindOf(each)])).find(Number.isInteger);
-}
-
-/** Returns the file system on which portblock can keep its list of connections. */
-function mountFor(service: readonly Resource[]): Resource | undefined {
-  return service.find((each) => {
-    const folder = valueOf(each.params, 'directory') ?? '';
-    const options = (valueOf(each.params, 'options') ?? '').split(',');
-    const isUsable = /^\/[\w./+-]+$/.test(folder) && !isBelow(folder, '/var/lib/nfs');
-    return kindOf(each) === 'filesystem' && isUsable && !options.includes('ro') && !options.includes('bind');
-  });
 }
 
 /**
@@ -72,7 +84,7 @@ export function portblockEdits(
   const ip = valueOf(address?.params, 'ip') ?? '';
   if (address === undefined || !address.type.startsWith('IPaddr') || !isIPv4(ip)) return undefined;
   const service = movingWith(configuration, address);
-  const mount = mountFor(service);
+  const { mount, folder } = privateFolder(configuration, service, folderName);
   const isCovered = resourcesOf(configuration, 'portblock').some((each) => {
     const blocked = valueOf(each.params, 'ip') ?? '';
     return blocked === ip || (!isIPv4(blocked) && service.includes(each));
@@ -82,15 +94,15 @@ export function portblockEdits(
   );
   if (mount === undefined || isCovered || !awaited.every(isInNoClone)) return undefined;
 
-  // The name begins with a dot, because the file system may be exported, or be the folder of a database.
-  const connectionsDirectory = posix.join(valueOf(mount.params, 'directory') ?? '', '.tickle');
-  const params = portblockParams({ service: ip, connectionsDirectory });
+  const params = portblockParams({ service: ip, connectionsDirectory: folder });
+  const monitor = { name: 'monitor', interval: '10s' };
+  const stop = { name: 'stop', interval: '0s' };
+  const timeout = `${diskWaitSeconds(configuration)}s`;
   const resourceFor = (action: 'block' | 'unblock'): NewResource => ({
     id: unusedId(configuration, `${id}-${action}`),
-    agent:
-      hasBug(configuration, packagedBugs.portblock) === false ? 'ocf:heartbeat:portblock' : portblockAgent,
+    agent: portblockAgent,
     params: { ...params[action], portno: String(port) },
-    monitorInterval: '10s',
+    operations: action === 'block' ? [monitor] : [monitor, stop].map((each) => ({ ...each, timeout })),
   });
   const pair = { address, awaited, block: resourceFor('block'), unblock: resourceFor('unblock') };
   return inGroup(configuration, pair, earlier) ?? withConstraints(configuration, pair);

@@ -3,7 +3,6 @@ import { catalogue, type FindingId } from '../../../lab/own-cluster/audit/catalo
 import type { AuditFinding } from '../../../lab/own-cluster/audit/finding.ts';
 import type { Configuration, OwnCluster } from '../../../lab/own-cluster/cluster.ts';
 import {
-  exportsOf,
   isBelow,
   isInPlainClone,
   kindOf,
@@ -134,11 +133,7 @@ function shareNfsState({ configuration, owner, value: folder }: Case): FileChang
   );
   // Each of several servers on one machine would mount its own folder on /var/lib/nfs.
   if (!isMountedFirst || resourcesOf(configuration, 'nfs').length > 1) return undefined;
-  const isExported = exportsOf(configuration).some(({ directory }) => isBelow(folder, directory));
-  return {
-    change: "keep NFS's state on the shared disk",
-    ...(isExported && { risk: `clients see the folder ${folder}, because it is in an export` }),
-  };
+  return { change: "keep NFS's state on the shared disk" };
 }
 
 /** The wait is needless only if the NFS server stops, and so closes its files, before the disk is unmounted. */

@@ -1,5 +1,4 @@
 import { expect } from 'chai';
-import { portblockStep } from '../../../provisioners/parts/pacemaker/portblock-agent.ts';
 import { pacemakerNfs } from '../../../provisioners/pacemaker-nfs.ts';
 import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 
@@ -69,13 +68,5 @@ describe('the plan of pacemaker-nfs', () => {
       .to.contain('vers3=n\n')
       .and.to.contain('storagedir=/data/nfs/nfsdcld\n');
     expect(commandsOf(current()).join('\n')).to.contain('nfsvip:/data/export /mnt -o hard,vers=4.2');
-  });
-});
-
-describe('the corrected copy of portblock', () => {
-  it('knows its rule by a number or a name', () => {
-    const step = portblockStep(['nfs01']);
-    const command = step.kind === 'run' ? (step.commands[1] ?? '') : '';
-    expect(command).to.contain("sed 's/\\^DROP${w}${1}/^DROP${w}[a-z0-9]*/'");
   });
 });

@@ -15,7 +15,7 @@ import type { Command } from '../change.ts';
 import { membersAfter, type CibEdit, type Position } from '../edit.ts';
 import { constraintOf, operationOf, primitiveOf } from '../languages/cib-xml.ts';
 import { constraintStatement, primitiveClauses } from '../languages/crmsh.ts';
-import { hasOldSyntax, pcsArguments } from '../languages/pcs.ts';
+import { hasOldSyntax, pcsCalls } from '../languages/pcs.ts';
 import { pairText } from '../languages/statements.ts';
 
 export function hasOldPcs(configuration: Configuration): boolean {
@@ -110,11 +110,14 @@ function restartedBy(configuration: Configuration, edit: CibEdit): string[] {
 
 function commandText(configuration: Configuration, edit: CibEdit, earlier: readonly CibEdit[]): string {
   const kind = configuration.cib?.source.kind;
-  if (kind === 'pcs' || kind === 'pcs-config') return `pcs ${pcsArguments(edit, hasOldPcs(configuration))}`;
+  if (kind === 'pcs' || kind === 'pcs-config')
+    return pcsCalls(edit, hasOldPcs(configuration))
+      .map((each) => `pcs ${each}`)
+      .join('\n');
   return (kind === 'crmsh' ? crmCommand(edit) : undefined) ?? ownToolsCommand(configuration, edit, earlier);
 }
 
-/** Returns undefined for an edit that crmsh could only make by repeating the whole definition. */
+/** Returns undefined for an edit that crmsh cannot make, or only by repeating the whole definition. */
 function crmCommand(edit: CibEdit): string | undefined {
   const addMember = (id: string, { group, side, member }: Position): string =>
     `crm configure modgroup ${group} add ${id} ${side} ${member}`;
@@ -125,6 +128,8 @@ function crmCommand(edit: CibEdit): string | undefined {
       return `crm configure ${edit.kind} ${pairText(edit.name, edit.value)}`;
     case 'param':
     case 'meta':
+      // crmsh passes such a value on as options of crm_resource.
+      if (edit.value.startsWith('-')) return undefined;
       return `crm resource ${edit.kind} ${edit.id} set ${edit.name} ${shellQuote(edit.value)}`;
     case 'resource': {
       const definition = `crm configure ${primitiveClauses(edit.resource).join(' ')}`;
@@ -160,7 +165,7 @@ function ownToolsCommand(configuration: Configuration, edit: CibEdit, earlier: r
       return `crm_attribute --type ${edit.kind.replace('property', 'crm_config')} --name ${edit.name} --update ${shellQuote(edit.value)}`;
     case 'param':
     case 'meta':
-      return `crm_resource --resource ${edit.id}${edit.kind === 'meta' ? ' --meta' : ''} --set-parameter ${edit.name} --parameter-value ${shellQuote(edit.value)}`;
+      return `crm_resource --resource ${edit.id}${edit.kind === 'meta' ? ' --meta' : ''} --set-parameter ${edit.name} --parameter-value=${shellQuote(edit.value)}`;
     case 'operation':
       if (!edit.isNew)
         return cibadmin('--modify', element('op', { id: edit.elementId, [edit.name]: edit.value }));

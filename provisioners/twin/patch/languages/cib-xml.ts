@@ -127,19 +127,15 @@ function setOperation(document: Document, edit: OperationEdit): Splice[] {
   return [addChild(document.text, resource, element('operations', {}, added))];
 }
 
-export function primitiveOf({ id, agent, params, monitorInterval }: NewResource): Element {
+export function primitiveOf({ id, agent, params, operations }: NewResource): Element {
   const setId = `${id}-instance_attributes`;
   const pairs = Object.entries(params).map(([name, value]) =>
     element('nvpair', { id: `${setId}-${name}`, name, value }),
   );
-  const monitor = element('op', {
-    id: `${id}-monitor-${monitorInterval}`,
-    name: 'monitor',
-    interval: monitorInterval,
-  });
+  const ops = operations.map((each) => element('op', { id: `${id}-${each.name}-${each.interval}`, ...each }));
   const children = [
     element('instance_attributes', { id: setId }, ...pairs),
-    element('operations', {}, monitor),
+    element('operations', {}, ...ops),
   ];
   return setAgent(element('primitive', { id }, ...children), agent);
 }

@@ -174,11 +174,11 @@ function setOperation(text: string, edit: OperationEdit): Splice[] | undefined {
 }
 
 /** Returns the clauses of the statement that defines a resource. */
-export function primitiveClauses({ id, agent, params, monitorInterval }: NewResource): string[] {
+export function primitiveClauses({ id, agent, params, operations }: NewResource): string[] {
   return [
     `primitive ${id} ${agent}`,
     `params ${pairsText(params)}`,
-    `op monitor interval=${monitorInterval}`,
+    ...operations.map(({ name, ...options }) => `op ${name} ${pairsText(options)}`),
   ];
 }
 

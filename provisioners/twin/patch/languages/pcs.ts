@@ -24,10 +24,20 @@ import {
 } from './statements.ts';
 
 /**
- * Returns the arguments of pcs that make an edit.
+ * Returns the arguments of each call of pcs that makes an edit.
  * @param isOld true for a pcs before 0.10.7, which has no `defaults update`
  */
-export function pcsArguments(edit: CibEdit, isOld: boolean): string {
+export function pcsCalls(edit: CibEdit, isOld: boolean): string[] {
+  const call = pcsArguments(edit, isOld);
+  if (edit.kind !== 'resource' || edit.position === undefined) return [call];
+  // No option of `resource create` names a group in every version: `group` came with 0.11, and `--group` goes
+  // after 0.12. The resource must not start before it is in its group, perhaps on another server.
+  const { id } = edit.resource;
+  const join = pcsArguments({ kind: 'move', id, position: edit.position }, isOld);
+  return [`${call} --disabled`, join, `resource enable ${id}`];
+}
+
+function pcsArguments(edit: CibEdit, isOld: boolean): string {
   const update = isOld ? '' : 'update ';
   switch (edit.kind) {
     case 'property':
@@ -44,10 +54,9 @@ export function pcsArguments(edit: CibEdit, isOld: boolean): string {
       // pcs replaces the whole operation, so all its options are repeated.
       return `${edit.isFenceDevice ? 'stonith' : 'resource'} update ${edit.id} op ${edit.action} ${pairsText(edit.options)}`;
     case 'resource': {
-      const { id, agent, params, monitorInterval } = edit.resource;
-      const { position } = edit;
-      const inGroup = position ? ` --group ${position.group} --${position.side} ${position.member}` : '';
-      return `resource create ${id} ${agent} ${pairsText(params)} op monitor interval=${monitorInterval}${inGroup}`;
+      const { id, agent, params, operations } = edit.resource;
+      const ops = operations.map(({ name, ...options }) => `op ${name} ${pairsText(options)}`);
+      return `resource create ${id} ${agent} ${pairsText(params)} ${ops.join(' ')}`;
     }
     case 'move':
       return `resource group add ${edit.position.group} ${edit.id} --${edit.position.side} ${edit.position.member}`;
@@ -160,8 +169,8 @@ function setOperation(text: string, { id, action, role, name, value }: Operation
   );
 }
 
-/** Adds a command after the last one that configures the cluster. */
-export function addPcsCommand(text: string, pcsArgumentsText: string): Splice[] {
+/** Adds commands after the last one that configures the cluster. */
+export function addPcsCommands(text: string, calls: readonly string[]): Splice[] {
   const configures =
     /^(?:(?:resource|stonith|constraint|property) (?!show|status|config|cleanup)\S|cluster \S*push)/;
   const last = callsIn(text).findLast((each) => startsWith(each, configures));
@@ -176,11 +185,12 @@ export function addPcsCommand(text: string, pcsArgumentsText: string): Splice[] 
     /^\s*(?:done|fi|\})/m.test(later)
   ) {
     const exit = /^exit\b.*\s*$(?![^])/m.exec(text);
-    const line = `pcs ${pcsArgumentsText}`;
-    return [exit ? insert(lineStart(text, exit.index), `${line}\n`) : linesAtEnd(text, [line])];
+    const lines = calls.map((each) => `pcs ${each}`);
+    return [exit ? insert(lineStart(text, exit.index), `${lines.join('\n')}\n`) : linesAtEnd(text, lines)];
   }
   const program = text.slice(last.program[0].from, last.program.at(-1)?.to);
-  return [linesBelow(text, last.words.at(-1)?.to ?? 0, [`${prefix}${program} ${pcsArgumentsText}`])];
+  const lines = calls.map((each) => `${prefix}${program} ${each}`);
+  return [linesBelow(text, last.words.at(-1)?.to ?? 0, lines)];
 }
 
 /** Sets an option of Corosync in `pcs cluster setup`; undefined if the script lacks that command. */

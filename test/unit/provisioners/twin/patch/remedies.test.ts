@@ -1,5 +1,7 @@
 import { expect } from 'chai';
 import { audit } from '../../../../../lab/own-cluster/audit/audit.ts';
+import { portblockCopyCommands } from '../../../../../provisioners/parts/pacemaker/portblock-agent.ts';
+import { correctionCommands } from '../../../../../provisioners/twin/correction-commands.ts';
 import { wakeClients } from '../../../../../provisioners/twin/patch/portblock.ts';
 import { remediesOf } from '../../../../../provisioners/twin/patch/remedies.ts';
 import { assignmentOf } from '../../../../../provisioners/twin/patch/setting-edits.ts';
@@ -152,14 +154,14 @@ describe('the changes of a patch', function () {
       expect(set[0]).to.equal('agents=packaged');
       for (const part of [
         'chmod 644 /etc/init.d/nfs-kernel-server',
-        '> /usr/lib/ocf/resource.d/lab/portblock',
+        portblockCopyCommands.join('\n'),
         '/srv/nfs/.tickle',
       ]) {
         expect(needed).to.include(part);
         expect(twin.commands).to.include(part);
       }
       expect(needed).not.to.include('fsidd');
-      expect(twin.commands).not.to.include('cp lab/portblock heartbeat/');
+      expect(twin.commands).not.to.include(correctionCommands.portblock.command());
     });
 
     it('hands statd over to systemd while Pacemaker does not monitor it, which would fence the server', async () => {
@@ -177,11 +179,12 @@ describe('the changes of a patch', function () {
       expect(needed).to.include('fsidd');
     });
 
-    it('corrects nothing on another system, whose twin runs without the bugs of Debian', async () => {
+    it('only copies portblock on another system, whose twin runs without the bugs of Debian', async () => {
       const { set, needed, diff } = await on('Rocky Linux 9.4');
       expect(set).to.deep.equal(['agents=corrected']);
-      expect(needed).not.to.match(/sed|chmod/);
-      expect(diff).to.include('address-block ocf:heartbeat:portblock');
+      expect(needed).not.to.match(/sed -i|chmod 644/);
+      expect(needed).to.include(portblockCopyCommands.join('\n'));
+      expect(diff).to.include('address-block ocf:lab:portblock');
     });
 
     it("keeps the bugs that 'corrections' does not list", async () => {
