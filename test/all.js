@@ -132,6 +132,7 @@ const linuxSuites = () => [
     ['commands on real machines', suite('e2e')],
     ...['heartbeat-lenny-vm', 'heartbeat-etch-apache'].map(stack),
     ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
+    ['the packaged agents of Debian 12 and 13', suite('agents')],
     ['the election of keepalived', suite('keepalived')],
     ['drills of databases and web services', drills],
     ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],

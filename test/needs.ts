@@ -66,5 +66,8 @@ export const mariadbNeeds = needs({
 export const tlsNeeds = needs({ dnsmasq: 'dnsmasq-base', openssl: 'openssl' });
 export const webNeeds = [...tlsNeeds, ...needs({ ...namespaceNeeds, nginx: 'nginx-light', curl: 'curl' })];
 
+/** For test:agents. */
+export const agentNeeds = needs(namespaceNeeds);
+
 /** For test:real-cluster. */
 export const sshNeeds = needs({ ssh: 'openssh-client' });
