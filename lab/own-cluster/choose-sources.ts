@@ -30,11 +30,19 @@ export function bestFirst(among: readonly Source[]): Source[] {
   return among.toSorted((a, b) => rank(a) - rank(b) || (a.kind === b.kind ? depth(a) - depth(b) : 0));
 }
 
+/** Beside a script, a text file with commands is more likely a note or an old session than a step of the setup. */
+const isListOfCommands = ({ file, kind, text }: Source): boolean =>
+  /^[^.]*$|\.te?xt$/.test(basename(file)) &&
+  !text.startsWith('#!') &&
+  (kind === 'pcs' || /^[ \t]*(?:sudo )?crm /m.test(text));
+
 /**
  * Returns the files from which Pacemaker's configuration is read: the preferred file or, if that is a script,
  * all scripts of its kind. Of two scripts that define the same resource, the one with more resources is kept.
  */
-export function choosePacemakerSources(sources: readonly Source[]): Source[] {
+export function choosePacemakerSources(given: readonly Source[]): Source[] {
+  const hasProgram = given.some(({ file, text }) => file.endsWith('.sh') || text.startsWith('#!'));
+  const sources = given.filter((each) => !hasProgram || !isListOfCommands(each));
   const [best] = bestFirst(sources);
   if (best === undefined || !isScript(best)) return best === undefined ? [] : [best];
   const scripts = sources.filter(
@@ -121,7 +129,8 @@ function byKeepalivedFile(sources: readonly Source[], files: readonly Source[]):
   const shared = sources.filter((each) => !files.includes(each));
   return files.map((own) => {
     // Of two scripts with the same name, the first counts.
-    const isBeside = ({ file }: Source): number => Number(dirname(file) === dirname(own.file));
+    const isBeside = ({ file }: Source): number =>
+      Number(dirname(file) === dirname(own.file)) + Number(file === own.file);
     return [own.file, [own, ...shared.toSorted((a, b) => isBeside(b) - isBeside(a))]];
   });
 }
@@ -136,7 +145,8 @@ function ensureFewServers(names: readonly string[]): void {
     );
 }
 
-const oneClusterHint = 'give the files of one cluster: in one folder, or in one folder for each server';
+export const oneClusterHint =
+  'give the files of one cluster: in one folder, or in one folder for each server';
 
 /**
  * @throws UsageError if the files describe several clusters, or if they name just one server and are not a

@@ -25,6 +25,7 @@ export interface OwnCluster {
   /** The given files that are not cluster configuration, e.g. logs. */
   others: Collected['others'];
   reactorFiles: Collected['reactorFiles'];
+  sightings: Collected['sightings'];
   secrets?: Collected['secrets'];
 }
 

@@ -1,7 +1,9 @@
 // Recognises keepalived files that belong to different servers of one cluster, whatever they are called.
+import { isIP } from 'node:net';
 import { basename } from 'node:path/posix';
 import { blocksOf, entriesOf, sectionsOf, subjectOf } from './formats/keepalived-blocks.ts';
 import { ensureWithinLimits } from './formats/keepalived-limits.ts';
+import { hasPlaceholder } from './input/placeholders.ts';
 import { UnreadableError, linesOf, sourcesOf, valueOf, type Option, type Source } from './source.ts';
 
 /**
@@ -42,6 +44,31 @@ function roleOf({ instances }: VrrpFile): string {
   return instances.flatMap(({ options }) => names.map((name) => valueOf(options, name))).join();
 }
 
+/**
+ * Returns true if two files can belong to one cluster. Without a common address, something else must show
+ * that, so that a mistyped address is not taken for a second cluster.
+ */
+export function areKeepalivedPeers(one: VrrpFile, other: VrrpFile): boolean {
+  const share = (valuesOf: (file: VrrpFile) => string[]): boolean =>
+    valuesOf(one).some((each) => valuesOf(other).includes(each));
+  const entries =
+    (...names: string[]) =>
+    ({ instances }: VrrpFile) =>
+      instances.flatMap(({ options }) => names.flatMap((name) => entriesOf(options, name).map(subjectOf)));
+  const isUnknown = (file: VrrpFile): boolean =>
+    virtualAddressesOf(file).length === 0 ||
+    virtualAddressesOf(file).some((each) => !isIP(each) || hasPlaceholder(each));
+  if (isUnknown(one) || isUnknown(other) || share(virtualAddressesOf)) return true;
+  if (share(entries('unicast_src_ip', 'unicast_peer'))) return true;
+  // A typo changes one part of an address.
+  const withOnePartOpen = (file: VrrpFile): string[] =>
+    virtualAddressesOf(file).flatMap((address) => {
+      const parts = address.split(/[.:]/);
+      return parts.map((_, n) => parts.with(n, '*').join());
+    });
+  return share(entries('virtual_router_id')) && share(withOnePartOpen) && roleOf(one) !== roleOf(other);
+}
+
 /** Returns true if one file is named after the active server, and another after the standby. */
 function areNamedAfterRoles(files: readonly Source[]): boolean {
   const roles = [/master|primary/i, /backup|slave|secondary|standby/i];
@@ -68,11 +95,11 @@ function areNumberedLikeServers(files: readonly Source[]): boolean {
  * @throws UsageError if a file is too large
  */
 export function keepalivedServerFiles(sources: readonly Source[]): Source[] {
-  const candidates = sourcesOf({ sources }, 'keepalived').filter(
-    ({ file, path }) => path === undefined && !disusedPath.test(file),
-  );
+  const candidates = sourcesOf({ sources }, 'keepalived').filter(({ file }) => !disusedPath.test(file));
   for (const { file, text } of candidates) ensureWithinLimits(file, text);
-  if (candidates.length < 2) return [];
+  // Of a script that writes several such files, it is unknown which server gets which.
+  if (candidates.length < 2 || new Set(candidates.map(({ file }) => file)).size < candidates.length)
+    return [];
   try {
     const files = candidates.map(vrrpFileOf);
     const rolesDiffer = new Set(files.map(roleOf)).size > 1 || areNamedAfterRoles(candidates);

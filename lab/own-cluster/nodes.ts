@@ -48,6 +48,10 @@ export const clusterMembersOf = memoised(({ haCf, corosync, cib }: Configuration
   return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
 });
 
+/** Returns true if a placeholder stands for nodes. Their number is then unknown too, as it may be a loop. */
+export const hasUnknownMembers = (configuration: Configuration): boolean =>
+  clusterMembersOf(configuration).some(({ name }) => hasPlaceholder(name));
+
 /**
  * Returns true if a server defines no DRBD resource of its own, and the others account for all replicas. It
  * then presumably only votes.

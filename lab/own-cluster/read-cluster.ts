@@ -8,6 +8,7 @@ import {
   choosePacemakerSources,
 } from './choose-sources.ts';
 import type { OwnCluster, Configuration } from './cluster.ts';
+import { ensureNoSecondCluster } from './different-clusters.ts';
 import { oldNameByNewName } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
 import { readCorosync, sectionsOf } from './formats/corosync.ts';
@@ -42,7 +43,7 @@ type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
  * @throws UsageError if nothing can be read, or the files do not describe one cluster
  */
 export async function readCluster(
-  { sources: given, others, unchecked, unread, reactorFiles, secrets }: Collected,
+  { sources: given, others, unchecked, unread, reactorFiles, sightings, secrets }: Collected,
   tools: Tools,
 ): Promise<OwnCluster> {
   const stripped = given.map((source): ReturnType<typeof plainCrmsh> =>
@@ -75,7 +76,9 @@ export async function readCluster(
   report.unchecked.push(...misspeltFiles([first, ...further]));
   report.skipped.push(...unmentionedSources(sources, [first, ...further], report));
   ensureOneCluster([first, ...further], placeholders.length > 0);
-  return { configurations: [first, ...further], placeholders, others, reactorFiles, secrets, ...report };
+  ensureNoSecondCluster([first, ...further], sources);
+  const besides = { others, reactorFiles, sightings, secrets };
+  return { configurations: [first, ...further], placeholders, ...besides, ...report };
 }
 
 /**
@@ -155,6 +158,7 @@ async function readConfiguration(
       const isAmbiguous =
         (source.kind === 'drbd' && isOwn && !backupPath.test(source.file)) ||
         (source.kind === first.kind && hasNonstandardName(first)) ||
+        (source.path !== undefined && first.path !== undefined) ||
         (isScript(source) && isScript(first));
       // If it is unclear which of the two files is in use, the audit is incomplete (`unchecked`). A `skipped`
       // file only gets a note.

@@ -1,9 +1,9 @@
 import { audit } from '../../lab/own-cluster/audit/audit.ts';
 import { differentSecrets } from '../../lab/own-cluster/audit/servers-differ.ts';
-import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
+import { isGap, keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
-import { collectHint } from '../../lab/own-cluster/input/collect.ts';
+import { collectHint } from '../../lab/own-cluster/input/no-configuration.ts';
 import { memoised } from '../../lab/util/memoised.ts';
 import { secretStandIn } from '../../lab/util/text/secrets.ts';
 import {
@@ -27,7 +27,7 @@ import { layoutOf, layoutFor, type Layout } from './layout.ts';
 import { topologyOf, clientsOf } from './machines.ts';
 import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
-import { ensureStorageScriptsRun, withoutUnusedDrbd } from './storage-scripts.ts';
+import { ensureStorageIsKnown, ensureStorageScriptsRun, withoutUnusedDrbd } from './storage-scripts.ts';
 import { systems, type System } from './system.ts';
 import { reportUnusedOptions } from './unused-options.ts';
 import { keepsNoData } from './helpers.ts';
@@ -46,7 +46,10 @@ export interface Design extends Layout {
 
 /** Returns a finding about an unfilled template value, or an error that keeps the cluster from starting. */
 const obstacleIn = memoised((cluster: OwnCluster) =>
-  audit(cluster).find((each) => each.id === 'placeholder' || keepsFromStarting(each)),
+  audit(cluster).find(
+    (each) =>
+      each.id === 'placeholder' || keepsFromStarting(each) || (isGap(each) && each.preventsStart === true),
+  ),
 );
 
 /**
@@ -61,6 +64,13 @@ export function designOf(whole: OwnCluster, options: TwinOptions, addCaveat: Inp
   const [parseError] = given.unread;
   if (parseError !== undefined)
     throw new NoTwinError(parseError.at, parseError.reason, parseError.hint ?? '');
+  const [gap] = given.unchecked;
+  if (gap !== undefined && given.reactorFiles.length + resourcesOf(given.configurations[0]).length === 0)
+    throw new NoTwinError(
+      gap.at,
+      'the resources are unknown, because lab could not read all of this file',
+      collectHint,
+    );
   for (const { text, at } of [
     ...given.unchecked,
     ...given.configurations.flatMap(({ keepalived }) => keepalived?.unchecked ?? []),
@@ -81,6 +91,7 @@ export function designOf(whole: OwnCluster, options: TwinOptions, addCaveat: Inp
     cib?.source.file ?? haresources?.[0]?.at.file ?? keepalived?.source.file ?? sources[0]?.file,
   );
   ensureSupported(cluster);
+  ensureStorageIsKnown(cluster);
   const kind = managerOf(configuration);
   if (kind === undefined)
     throw new NoTwinError(

@@ -2,6 +2,7 @@
 import { usesDrbd } from '../../lab/own-cluster/audit/coverage.ts';
 import { chainsOf } from '../../lab/own-cluster/audit/data/chain.ts';
 import { managesStorage } from '../../lab/own-cluster/audit/data/keeps-data.ts';
+import { hasStorage } from '../../lab/own-cluster/audit/data/unknown-data.ts';
 import { unpromotedUsers } from '../../lab/own-cluster/audit/storage.ts';
 import type { Configuration, OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { nodeLists } from '../../lab/own-cluster/nodes.ts';
@@ -10,16 +11,20 @@ import { NoTwinError, type Input } from './input.ts';
 import { runsUnchanged } from './own-scripts.ts';
 import { tgtFiles } from './services/iscsi-luns.ts';
 
+function calledFilesOf(configuration: Configuration): Set<string | undefined> {
+  return new Set([
+    ...resourcesOf(configuration).map(({ ownScript }) => ownScript?.file),
+    ...(configuration.keepalived?.scripts ?? []).map(({ source }) => source?.file),
+  ]);
+}
+
 /** Returns true if nothing that the twin runs can use DRBD, although the files define it. */
 function hasUnusedDrbd(configuration: Configuration): boolean {
   const { drbd, keepalived, sources } = configuration;
   if (drbd === undefined || managerOf(configuration) === undefined || usesDrbd(configuration)) return false;
   // The backing disk of DRBD is local, so a twin must not pretend that it is shared.
   if (chainsOf(configuration).some(({ end }) => end.kind === 'backing-disk')) return false;
-  const called = new Set([
-    ...resourcesOf(configuration).map(({ ownScript }) => ownScript?.file),
-    ...(keepalived?.scripts ?? []).map(({ source }) => source?.file),
-  ]);
+  const called = calledFilesOf(configuration);
   const scripts = [...sources.filter(({ file }) => called.has(file)), ...tgtFiles({ configuration })];
   const parameters = resourcesOf(configuration).flatMap(({ params }) => params.map(({ value }) => value));
   const isMentioned = [...scripts.map(({ text }) => text), ...parameters].some((text) =>
@@ -45,6 +50,20 @@ export function withoutUnusedDrbd(cluster: OwnCluster, addCaveat: Input['addCave
   if (unused !== undefined)
     addCaveat(unused.at, `The twin has no DRBD, because lab has found nothing that uses ${unused.name}.`);
   return { ...cluster, configurations: [withoutDrbd(first), ...others.map(withoutDrbd)] };
+}
+
+/** @throws NoTwinError if the only storage is one that a script provides with a tool that twins lack */
+export function ensureStorageIsKnown(cluster: OwnCluster): void {
+  const [configuration] = cluster.configurations;
+  if (hasStorage(configuration)) return;
+  const called = calledFilesOf(configuration);
+  const storage = cluster.sightings.find(({ role, at }) => role === 'storage' && called.has(at.file));
+  if (storage !== undefined)
+    throw new NoTwinError(
+      storage.at,
+      `a script provides the storage with ${storage.name}`,
+      "twins keep data on ext4, XFS or a LUN; to test the running cluster, use 'lab measure'",
+    );
 }
 
 /** @throws NoTwinError if the storage depends on a script of the user that the twin cannot run */

@@ -107,7 +107,9 @@ describe('the result of an audit', () => {
       'audit',
       folderWith({ 'a.sh': `pcs cluster setup c $one $two\n${script}` }),
     );
-    expect(byVariable.stdout).to.include('<placeholder> takes over a').and.not.include('unknown-');
+    expect(byVariable.stdout)
+      .to.include('unknown, because a placeholder stands for the nodes')
+      .and.not.include('unknown-');
   });
 
   it('has an explanation for each id', async () => {

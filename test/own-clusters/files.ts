@@ -35,12 +35,14 @@ export const example = (name: string) =>
     ),
   );
 
-export function filesOf(name: string): Files {
-  const all = readdirSync(example(name), { recursive: true, encoding: 'utf8' });
+export const filesOf = (name: string): Files => filesIn(example(name));
+
+export function filesIn(folder: string): Files {
+  const all = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   return Object.fromEntries(
     all
-      .filter((file) => statSync(join(example(name), file)).isFile())
-      .map((file) => [file, readFileSync(join(example(name), file), 'utf8')]),
+      .filter((file) => statSync(join(folder, file)).isFile())
+      .map((file) => [file, readFileSync(join(folder, file), 'utf8')]),
   );
 }
 

@@ -97,8 +97,10 @@ async function planTwin(
     return { subject: { stack, edition: 'current', settings }, twinNotes };
   } catch (error) {
     if (!(error instanceof NoTwinError)) throw error;
+    const { cib } = opened.cluster.configurations[0];
+    const isPartial = cib?.isPartial === true && cib.resources.length > 0;
     const reason = finding('no-twin', 'note', error.at, {
-      message: `lab cannot build a twin: ${error.reason}.`,
+      message: `lab cannot build a twin${isPartial ? ' from the part that it could read' : ''}: ${error.reason}.`,
       consequence: 'No scenario can run on these files.',
       remedy: asSentence(error.hint ?? ''),
     });

@@ -43,5 +43,5 @@ export function filesOfStack({ stack, edition, settings }: PlanRequest): Collect
       );
       return kind === undefined ? [] : [{ file: step.path.slice(1), kind, text }];
     });
-  return { sources, others: [], unchecked: [], unread: [], reactorFiles: [] };
+  return { sources, others: [], unchecked: [], unread: [], reactorFiles: [], sightings: [] };
 }

@@ -2,7 +2,7 @@ import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import type { Answers } from './ask/answers.ts';
 import { copiedLater } from './copied-later.ts';
-import { missingParts, unparsedParts } from './coverage.ts';
+import { missingParts, uncheckedData, unparsedParts } from './coverage.ts';
 import { differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
 import { loopbackName, packagedBug } from './corrected.ts';
 import { brokenChains } from './data/broken-chains.ts';
@@ -33,6 +33,7 @@ import { failsBack, noTakeover, notRestarted, notMonitored } from './takeover.ts
 import { unusedParts } from './unused-files.ts';
 import { unknownOption } from './known-options.ts';
 import { auditElection } from './vrrp/audit-election.ts';
+import { unwatchedService } from './unwatched-service.ts';
 
 const rules: readonly Rule[] = [
   ...[noFencing, sameController, skipsFencing, fenceDelayTooLong, fenceRace, heartbeatFenceRace],
@@ -75,15 +76,18 @@ export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): Au
     return !isOtherServersCopy && !isRepeated;
   };
   const ofElection = auditElection(cluster).findings;
+  const ofRules = cluster.configurations.flatMap((configuration, n) =>
+    rules.flatMap((rule) => rule(configuration, answers[n] ?? {}, cluster)),
+  );
   return [
     ...unparsedParts(cluster),
-    ...cluster.configurations.flatMap((configuration, n) =>
-      rules.flatMap((rule) => rule(configuration, answers[n] ?? {}, cluster)),
-    ),
+    ...ofRules,
+    ...uncheckedData(cluster, ofRules),
     ...serversDiffer(cluster),
     ...missingCopies(cluster),
     ...differentSecrets(cluster, ofElection),
     ...ofElection,
+    ...unwatchedService(cluster),
     ...unusedParts(cluster),
   ]
     .filter(isNew)

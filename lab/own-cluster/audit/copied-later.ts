@@ -3,12 +3,14 @@ import { basename } from 'node:path/posix';
 import { listed } from '../../util/text/counted.ts';
 import type { Configuration, OwnCluster } from '../cluster.ts';
 import { unicastServers } from '../formats/keepalived.ts';
+import { notData } from '../input/sightings.ts';
 import { nodeLists } from '../nodes.ts';
-import { exportsOf, isBelow, kindOf, managerOf, resourcesOf, writableExports } from '../resources.ts';
+import { copyingDaemon } from '../other-software.ts';
+import { exportsOf, isBelow, managerOf, resourcesOf, writableExports } from '../resources.ts';
 import { argumentsOf } from '../shell/command.ts';
-import { readScript } from '../shell/read-script.ts';
-import { firstLineOf, sourcesOf, statementsOf, valueOf, type Place } from '../source.ts';
-import { isUnknownStorage, managesStorage } from './data/keeps-data.ts';
+import { followWithHelpers } from '../shell/with-helpers.ts';
+import { firstLineOf, linesOf, sourcesOf, statementsOf, valueOf, type Place } from '../source.ts';
+import { hasStorage } from './data/unknown-data.ts';
 import { finding, seriousIf, type Rule } from './finding.ts';
 
 interface Copier {
@@ -20,21 +22,13 @@ interface Copier {
   reachesPeer: boolean;
 }
 
-/** Matches the daemons that copy changed files to another host. rsyncd only receives them. */
-const copyingDaemon = /^(?:lsyncd|syncthing|unison|csync2|sersync2?|mirrord|osync)(?![a-z])/i;
-
-/** Matches the folders of configuration, certificates and logs, to which no client writes. */
-const notData =
-  /^\/(?:etc|var\/log|tmp|usr\/local\/etc)(?:\/|$)|\/conf(?:\.d)?(?:\/|$)|\.(?:conf|cfg|pem|crt)$/;
-
 /** If the cluster has a replicated or shared disk, a copy is probably a backup. */
 export const copiedLater: Rule = (configuration, _, cluster) => {
-  const resources = resourcesOf(configuration);
-  const hasStorage = resources.some(
-    (each) =>
-      /^(?:drbd|filesystem|volumes)$/.test(kindOf(each)) || isUnknownStorage(each) || managesStorage(each),
-  );
-  if (managerOf(configuration) === undefined || hasStorage || configuration.cib?.isPartial === true)
+  if (
+    managerOf(configuration) === undefined ||
+    hasStorage(configuration) ||
+    configuration.cib?.isPartial === true
+  )
     return [];
   const copiers = [
     ...daemonsOf(configuration),
@@ -87,29 +81,36 @@ function commandsOf(configuration: Configuration, cluster: OwnCluster): Copier[]
   const texts = [
     ...scripts.map((source) => {
       const isCalled = keepalived?.scripts.some((each) => each.source === source) === true;
-      return { text: source.text, at: firstLineOf(source.file), isCalled };
+      return { lines: linesOf(source), at: firstLineOf(source.file), isCalled };
     }),
-    ...notifyLines.map(({ value, at }) => ({ text: value, at, isCalled: true })),
+    ...notifyLines.map(({ value, at }) => ({ lines: [{ text: value, at }], at, isCalled: true })),
   ];
-  return texts.flatMap(({ text, at: start, isCalled }) =>
-    readScript(text).commands.flatMap((command): Copier | [] => {
-      const { program, runs, line, outputs, isPiped } = command;
-      const at = { file: start.file, line: start.line + line - 1 };
-      const isMessage =
-        /^(?:echo|printf|logger)$/.test(program) &&
-        !isPiped &&
-        !outputs.some(({ path }) => path.includes('cron'));
-      if (runs === 'never' || isMessage) return [];
-      if (copyingDaemon.test(program)) return isCalled ? { program, at, folders: [], reachesPeer: true } : [];
-      const { folders, hosts } = rsyncIn([program, ...argumentsOf(command)].join(' '));
-      const isExported = folders.some((folder) =>
-        exported.some((each) => isBelow(folder, each) || isBelow(each, folder)),
-      );
-      const namesServer = hosts.some((host) => servers.includes(host.replace(/(?<=[a-z]\w*)\..*/i, '')));
-      if (folders.length === 0 || hosts.length === 0 || !(isCalled || isExported)) return [];
-      const mayBeBackup = !isCalled || hosts.some((host) => /backup|archive/i.test(host));
-      return { program: 'rsync', at, folders, reachesPeer: namesServer || !mayBeBackup };
-    }),
+  // A script may take its paths from a file that it sources. Other scripts are in `scripts` themselves.
+  const settingsAt = (path: string) =>
+    sourcesOf(configuration, 'verbatim').find(
+      (source) => basename(source.file) === basename(path) && !scripts.includes(source),
+    );
+  return texts.flatMap(({ lines, at: start, isCalled }) =>
+    followWithHelpers([{ text: '', at: start }, ...lines], settingsAt).commands.flatMap(
+      (command): Copier | [] => {
+        const { program, runs, at, outputs, isPiped } = command;
+        const isMessage =
+          /^(?:echo|printf|logger)$/.test(program) &&
+          !isPiped &&
+          !outputs.some(({ path }) => path.includes('cron'));
+        if (runs === 'never' || isMessage) return [];
+        if (copyingDaemon.test(program))
+          return isCalled ? { program, at, folders: [], reachesPeer: true } : [];
+        const { folders, hosts } = rsyncIn([program, ...argumentsOf(command)].join(' '));
+        const isExported = folders.some((folder) =>
+          exported.some((each) => isBelow(folder, each) || isBelow(each, folder)),
+        );
+        const namesServer = hosts.some((host) => servers.includes(host.replace(/(?<=[a-z]\w*)\..*/i, '')));
+        if (folders.length === 0 || hosts.length === 0 || !(isCalled || isExported)) return [];
+        const mayBeBackup = !isCalled || hosts.some((host) => /backup|archive/i.test(host));
+        return { program: 'rsync', at, folders, reachesPeer: namesServer || !mayBeBackup };
+      },
+    ),
   );
 }
 

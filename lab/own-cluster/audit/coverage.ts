@@ -1,7 +1,8 @@
 import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { include } from '../formats/keepalived-includes.ts';
-import { collectHint } from '../input/collect.ts';
+import { clusterKinds } from '../input/file-kinds.ts';
+import { collectHint } from '../input/no-configuration.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf, scriptedBy } from '../resources.ts';
 import { firstLineOf, valueOf, type Line } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
@@ -9,8 +10,9 @@ import { asSentence } from '../../util/text/sentence.ts';
 import { isWitness } from '../nodes.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isDrbdDevice, drbdResourceName } from './data/devices.ts';
-import { databaseBehindKeepalived, selfReplicating, unreadScriptsAmong } from './data/keeps-data.ts';
+import { selfReplicating, unreadScriptsAmong } from './data/keeps-data.ts';
 import { replicationModeOf } from './data/own-replication.ts';
+import { dataGapsOf } from './data/unknown-data.ts';
 import { unpromotedUsers } from './storage.ts';
 import { idleSources } from './unused-files.ts';
 import { groupBy } from '../../util/group-by.ts';
@@ -61,8 +63,13 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
   const whyUnreliable = simulations?.whyUnreliable;
   // Such a cluster needs no other manager, and each file of drbd-reactor has its own finding.
   const isLeftToReactor = managerOf(configuration) === undefined && cluster.reactorFiles.length > 0;
+  // The files are there, but inside scripts that lab could not follow.
+  const isAllUnread =
+    cluster.unchecked.length > 0 && !configuration.sources.some(({ kind }) => clusterKinds.includes(kind));
   const gaps: Gap[] = [
-    ...(isLeftToReactor ? [] : missingOfManager(configuration, resources)).map((text) => ({ text, at })),
+    ...(isLeftToReactor || isAllUnread ? [] : missingOfManager(configuration, resources, cluster)).map(
+      (text) => ({ text, at }),
+    ),
     ...(isWitness(configuration, cluster) ? [] : undefinedReplica(configuration, withScripted(resources))),
     ...unreadScripts(configuration, resources),
     ...unusedReplica(configuration, resources),
@@ -84,12 +91,18 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
   return gaps.map((gap) => notChecked(gap, gap.remedy ?? remedy));
 };
 
-function missingOfManager(configuration: Configuration, resources: readonly Resource[]): string[] {
+function missingOfManager(
+  configuration: Configuration,
+  resources: readonly Resource[],
+  { placeholders }: OwnCluster,
+): string[] {
   const { haCf, corosync, cib } = configuration;
   const manager = managerOf(configuration);
   if (manager === undefined)
     return [`The cluster resources are unknown: ${filesWithResources(configuration)} is missing`];
-  const texts = resources.length === 0 ? ['No resource that serves clients was found'] : [];
+  // What lab has left out has a finding of its own, and may contain the resources.
+  const hasNoResource = resources.length === 0 && cib?.isPartial !== true && placeholders.length === 0;
+  const texts = hasNoResource ? ['No resource that serves clients was found'] : [];
   if (manager === 'heartbeat' && wordsOf(haCf, 'node').length === 0)
     texts.push('ha.cf is missing or names no node, so nodes and fencing are unknown');
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
@@ -218,17 +231,18 @@ function ownReplication(configuration: Configuration): Gap[] {
   const unchecked = selfReplicating(configuration).filter(
     (each) => replicationModeOf(each)?.isAsync !== true,
   );
-  const lines = unchecked.map(({ id, at }) => ({
+  return unchecked.map(({ id, at }) => ({
     text: `lab does not check how ${id} replicates its data`,
     at,
+    remedy: replicationRemedy,
   }));
-  const database = databaseBehindKeepalived(configuration);
-  if (database !== undefined)
-    lines.push({
-      text: `This line uses ${database.text}, and lab does not check how that database replicates its data`,
-      at: database.at,
-    });
-  return lines.map((line) => ({ ...line, remedy: replicationRemedy }));
+}
+
+/** @param known the other findings. Where one says that a copy loses data, the flaw is plain. */
+export function uncheckedData(cluster: OwnCluster, known: readonly AuditFinding[]): AuditFinding[] {
+  const isPlain = known.some(({ id, severity }) => id === 'copied-later' && severity === 'serious');
+  const gaps = dataGapsOf(cluster).filter((gap) => !isPlain || gap.role === 'cluster');
+  return gaps.map((gap) => notChecked(gap, gap.remedy));
 }
 
 function unansweredAgents({ cib }: Configuration): Gap[] {

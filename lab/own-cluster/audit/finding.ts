@@ -24,7 +24,7 @@ export interface AuditFinding extends Place {
   /** True if the twin does not reproduce the cause, so a run on the twin would pass. This is not printed. */
   isNotReproducedByTwin?: boolean;
   /**
-   * True if the cluster, or a resource of it, cannot start, provided that the finding is serious. Not
+   * True if the cluster, or a resource of it, cannot start, provided that the finding is serious. A part that is not checked then only prevents a twin. Not
    * printed.
    */
   preventsStart?: boolean;

@@ -4,6 +4,7 @@ import { fencingLevelsOf, isFencingUnknown, isStopped, watchdogPropertyOf } from
 import { propertyOf } from '../formats/cib-pairs.ts';
 import type { Cib } from '../formats/cib.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
+import { collectHint } from '../input/no-configuration.ts';
 import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, isOff, optionOf, type Place } from '../source.ts';
 import { deviceOf } from './data/devices.ts';
@@ -85,10 +86,18 @@ function underPacemaker(configuration: Configuration, cib: Cib, answers: Answers
   const [device] = resourcesOf(configuration, 'fence');
   // The output of 'pcs resource config' omits fence devices, so do not report them as missing.
   if (device === undefined && cib.source.kind === 'pcs-config' && cib.isPartial) return undefined;
-  if (device === undefined && watchdogPropertyOf(configuration) === undefined)
+  const hasNoDevice = device === undefined && watchdogPropertyOf(configuration) === undefined;
+  if (hasNoDevice && isFencingUnknown(configuration))
+    return finding('not-checked', 'warning', at, {
+      message:
+        'lab could read only a part of the configuration, and cannot tell whether the servers are fenced.',
+      consequence: 'The audit may have missed problems there.',
+      remedy: `Audit the live configuration; ${collectHint}.`,
+    });
+  if (hasNoDevice)
     return finding('no-fencing', seriousIf(!cib.isPartial), at, {
-      message: isFencingUnknown(configuration)
-        ? 'The part of the configuration that lab could read has no fence device, and does not switch fencing off.'
+      message: cib.isPartial
+        ? 'Fencing is on, and the part of the configuration that lab could read has no fence device.'
         : 'Fencing is on, but there is no fence device.',
       consequence: 'If this is the whole configuration, Pacemaker starts no resource.',
       remedy,

@@ -1,7 +1,7 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { fenceOutcomeOf, isHypervisorAgent, type FenceOutcome } from '../fence-outcome.ts';
 import { isFencingOff, isFencingUnknown, watchdogPropertyOf } from '../fencing.ts';
-import { clusterMembersOf } from '../nodes.ts';
+import { clusterMembersOf, hasUnknownMembers } from '../nodes.ts';
 import { managerOf, monitorsOf, outermostOf, resourceLinesOf, resourcesOf } from '../resources.ts';
 import { counted } from '../../util/text/counted.ts';
 import { groupBy } from '../../util/group-by.ts';
@@ -37,6 +37,8 @@ export function failureOutcomes(
     [...new Set(some.map(({ id }) => id))].join(', ');
   const fatal = findings.filter(keepsFromStarting);
   if (fatal.length > 0) return [['any', `unknown, because not everything starts; see ${idsAmong(fatal)}`]];
+  if (hasUnknownMembers(configuration))
+    return [['any', 'unknown, because a placeholder stands for the nodes']];
   // Without a device the real cluster does not start, but the simulation does, because it gets a dummy.
   const hasDevice =
     resourcesOf(configuration, 'fence').length > 0 || watchdogPropertyOf(configuration) !== undefined;
@@ -77,8 +79,12 @@ function pacemakerRows(
 ): Row[] {
   if (byNode.length === 0) return [];
   const nodes = byNode.map(({ node }) => node);
+  const members = clusterMembersOf(configuration).map(({ name }) => name);
   const nodeRows = byNode.flatMap((first) => {
     const fencing = first.isFenced ? fenceOutcomeOf(configuration, first.node, nodes) : undefined;
+    // The simulation makes up the names that the files lack, and no device lists those.
+    if (fencing?.kind === 'impossible' && !members.includes(first.node))
+      return [[first.node, 'unknown, because the files do not name all nodes'] as const];
     if (fencing?.kind === 'impossible') return [[first.node, unfenceableText(configuration)] as const];
     const others = otherPlacements.filter(({ node }) => node === first.node);
     return [

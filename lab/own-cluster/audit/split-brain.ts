@@ -44,7 +44,7 @@ export function splitBrainOf(configuration: Configuration): Harm {
   const unknown = all.filter((each) => keepsData(each) === 'unknown').map(({ id }) => id);
   if (unknown.length > 0)
     return warning(
-      `When the servers lose contact, both run ${listed(unknown)}. The cluster manages no storage, so no writes are lost unless the service stores data elsewhere.`,
+      `When the servers lose contact, both run ${listed(unknown)}. lab has found no storage, but if the service keeps data, its writes may conflict or be lost.`,
     );
   return warning(
     'When the servers lose contact, both can hold the address. As far as lab can tell, no resource of the cluster stores data.',

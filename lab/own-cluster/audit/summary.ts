@@ -4,13 +4,14 @@ import { unfenceable } from './fencing.ts';
 import { chainText, mainChainsOf } from './data/chain-text.ts';
 import { isDrbdDevice } from './data/devices.ts';
 import { ownReplicationTexts } from './data/own-replication.ts';
+import { dataGapsOf } from './data/unknown-data.ts';
 import { linksOf, votesOf } from './quorum.ts';
 import { quorumOf } from './replication.ts';
 import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { isFencingOff, sbdOf } from '../fencing.ts';
 import { unicastServers } from '../formats/keepalived.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
-import { clusterMembersOf, nodeLists, ringAddresses } from '../nodes.ts';
+import { clusterMembersOf, hasUnknownMembers, nodeLists, ringAddresses } from '../nodes.ts';
 import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf, scriptedBy } from '../resources.ts';
 import { valueOf } from '../source.ts';
 import { counted, listed } from '../../util/text/counted.ts';
@@ -28,7 +29,7 @@ export function clusterSummary(cluster: OwnCluster, { simulations }: Answers): R
   const manager = managerOf(configuration);
   const nodes =
     [clusterMembersOf(configuration), ...nodeLists(configuration)].find(({ length }) => length > 0) ?? [];
-  const links = linksOf(configuration);
+  const links = hasUnknownMembers(configuration) ? undefined : linksOf(configuration);
   const starts = simulations?.byNode.map(({ start }) => start) ?? possibleStarts(configuration, {});
   const [start = []] = starts.toSorted((a, b) => b.length - a.length);
   const otherNames = manager === 'keepalived' ? keepalivedNodes(cluster) : ringAddresses(configuration);
@@ -41,7 +42,7 @@ export function clusterSummary(cluster: OwnCluster, { simulations }: Answers): R
     ],
     ['quorum', quorumText(configuration)],
     ['fencing', fencingText(configuration)],
-    ...replicationTexts(configuration).map((text): Row => ['replication', text]),
+    ...replicationTexts(cluster).map((text): Row => ['replication', text]),
     ...serviceTexts(configuration, start).map((text): Row => ['service', text]),
     ...truncate(mainChainsOf(configuration).map(chainText)).map((text): Row => ['data', text]),
   ];
@@ -60,6 +61,7 @@ function quorumText(configuration: Configuration): string {
   const policy = valueOf(configuration.cib?.properties, 'no-quorum-policy');
   const manager = managerOf(configuration);
   if (manager === 'heartbeat' || manager === 'keepalived') return 'none';
+  if (hasUnknownMembers(configuration)) return unknown;
   const isSetUpByPcs = configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0;
   const textIfNoFile = isSetUpByPcs ? 'as configured by pcs cluster setup' : unknown;
   const textIfNoVotes = configuration.corosync === undefined ? textIfNoFile : 'no section in corosync.conf';
@@ -96,7 +98,8 @@ function fencingText(configuration: Configuration): string {
   return `${listed(devices, 5)}${unfenceableNodes.length === 0 ? '' : `; none for ${unfenceableNodes.join(' and ')}`}`;
 }
 
-function replicationTexts(configuration: Configuration): string[] {
+function replicationTexts(cluster: OwnCluster): string[] {
+  const [configuration] = cluster.configurations;
   const { resources = [], lines = [], missing = [] } = configuration.drbd ?? {};
   // If lab has not seen a common section, one in another file may override the defaults.
   const assumed = lines.some(({ text }) => /(?:^|[;}])\s*common\b/.test(text)) ? '' : ' (assumed)';
@@ -118,7 +121,11 @@ function replicationTexts(configuration: Configuration): string[] {
   );
   if (texts.length === 0 && usesDrbd) texts.push('DRBD, without its files');
   texts.push(...ownReplicationTexts(configuration));
-  return texts.length > 0 ? truncate(texts) : ['none in these files'];
+  if (texts.length > 0) return truncate(texts);
+  const isComplete = [cluster.unread, cluster.unchecked, dataGapsOf(cluster)].every(
+    ({ length }) => length === 0,
+  );
+  return [isComplete ? 'none in these files' : unknown];
 }
 
 /** Returns a line for each set of resources that move together, listed in their start order. */

@@ -24,6 +24,7 @@ import { neverPromoted } from './storage.ts';
 import { causeOf } from './takeover-causes.ts';
 import { keepsData } from './data/keeps-data.ts';
 import { isApartOnPurpose } from './kept-apart.ts';
+import { unwatchedProgramOf } from './unwatched-service.ts';
 
 export const noTakeover: Rule = (configuration, toolResults) => {
   const { byNode: simulations = [], otherPlacements = [] } = toolResults.simulations ?? {};
@@ -198,7 +199,7 @@ export const notRestarted: Rule = (_, { simulations }) =>
       }),
     );
 
-export const notMonitored: Rule = (configuration) => {
+export const notMonitored: Rule = (configuration, _, cluster) => {
   const consequence = 'If it dies on a healthy server, nothing restarts or moves it.';
   const manager = managerOf(configuration);
   const services = servicesOf(configuration).filter(
@@ -214,7 +215,9 @@ export const notMonitored: Rule = (configuration) => {
       ),
     );
     const isWatched = tracks || resourcesOf(configuration).some(({ type }) => /^mon(?:it)?$/.test(type));
-    return services.slice(0, isWatched ? 0 : 1).map(({ id, at }) =>
+    // Without storage, any check would do, and `unwatchedService` asks for one.
+    const hasOwnFinding = unwatchedProgramOf(cluster) !== undefined;
+    return services.slice(0, isWatched || hasOwnFinding ? 0 : 1).map(({ id, at }) =>
       finding('unwatched', 'note', at, {
         message: `${manager ?? ''} watches the servers, but not ${id}.`,
         consequence: `Unless another program watches it, nothing restarts or moves it if it dies.`,

@@ -10,19 +10,21 @@ import { listed } from '../../util/text/counted.ts';
 import { servicesOf } from './ask/answers.ts';
 import { chainsOf, mountPointOf, type Chain } from './data/chain.ts';
 import { drbdNamesOf } from './data/chain-text.ts';
-import { keepsData, managesStorage } from './data/keeps-data.ts';
+import { isUnknownStorage, keepsData, managesStorage, selfReplicating } from './data/keeps-data.ts';
+import { dataGapsOf } from './data/unknown-data.ts';
 import { aboutNetworks } from './address-networks.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
 /** Returns what the result depends on, although the files cannot show it. The most important comes first. */
 export function takenOnTrust(cluster: OwnCluster): AuditFinding[] {
   const [configuration] = cluster.configurations;
+  const hasDataGap = dataGapsOf(cluster).length > 0 || selfReplicating(configuration).length > 0;
   const all = [
     ...aboutNetworks(cluster),
     ...aboutFencing(configuration),
     ...chainsOf(configuration).flatMap((chain) => aboutChain(configuration, chain) ?? []),
-    ...aboutServices(configuration),
-    ...aboutKeepalived(configuration),
+    ...aboutServices(configuration, hasDataGap),
+    ...aboutAddresses(cluster, hasDataGap),
     ...aboutFiles(cluster),
   ];
   return distinctBy(all, ({ text }) => text).map(({ text, at }) =>
@@ -97,7 +99,7 @@ function aboutChain(configuration: Configuration, { links, end, at }: Chain): Li
 }
 
 /** Returns where services are assumed to keep their data, if no parameter says so. */
-function aboutServices(configuration: Configuration): Line[] {
+function aboutServices(configuration: Configuration, hasDataGap: boolean): Line[] {
   const applications = resourcesOf(configuration).filter(
     (each) => isInNoClone(each) && keepsData(each) === 'unknown',
   );
@@ -117,25 +119,36 @@ function aboutServices(configuration: Configuration): Line[] {
       return { text: `${id} keeps its data below ${listed(mounts.map(mountPointOf))}.`, at };
     const storage = companions.filter((each) => each !== service && keepsData(each) === 'yes');
     if (storage.length > 0) return { text: `${id} keeps its data on ${idsOf(storage)}.`, at };
-    return { text: `${id} keeps no data that has to move with it.`, at };
+    if (isUnknownStorage(service)) return { text: `All servers share the disks of ${id}.`, at };
+    const isStateless = keepsData(service) === 'no' && !hasDataGap;
+    return isStateless ? { text: `${id} keeps no data that has to move with it.`, at } : [];
   });
 }
 
-/** keepalived often moves nothing but addresses. The files then do not show what answers there. */
-function aboutKeepalived(configuration: Configuration): Line[] {
-  if (managerOf(configuration) !== 'keepalived') return [];
+/** A cluster may move nothing but addresses. Only the other files then show what answers there. */
+function aboutAddresses(cluster: OwnCluster, hasDataGap: boolean): Line[] {
+  const [configuration] = cluster.configurations;
   const lines: Line[] = [];
-  const [virtualServer] = configuration.keepalived?.virtualServers ?? [];
+  const [virtualServer] =
+    managerOf(configuration) === 'keepalived' ? (configuration.keepalived?.virtualServers ?? []) : [];
   if (virtualServer !== undefined)
     lines.push({
       text: 'Each virtual_server reaches its real servers. lab does not check the load balancing.',
       at: virtualServer.at,
     });
-  const resources = resourcesOf(configuration);
-  if (resources[0] !== undefined && resources.every((each) => kindOf(each) === 'address'))
+  const resources = resourcesOf(configuration).filter((each) => !['fence', 'ping'].includes(kindOf(each)));
+  const [first] = resources;
+  if (first === undefined || hasDataGap || resources.some((each) => kindOf(each) !== 'address')) return lines;
+  const names = new Set(cluster.sightings.flatMap(({ role, name }) => (role === 'stateless' ? name : [])));
+  if (names.size > 0)
     lines.push({
-      text: `The service at ${idsOf(resources)} runs on every server, and keeps no data that has to move with it.`,
-      at: resources[0].at,
+      text: `The service at ${idsOf(resources)} is ${[...names].join(' or ')}, runs on every server, and keeps no data that has to move with it.`,
+      at: first.at,
+    });
+  else if (virtualServer === undefined)
+    lines.push({
+      text: `Only ${idsOf(resources)} has to move. The files do not show which service answers there, so the audit covers neither that service nor its data.`,
+      at: first.at,
     });
   return lines;
 }

@@ -21,6 +21,7 @@ import { cibPlaces, type CibPlaces } from './cib-places.ts';
 import type { Corosync } from './corosync.ts';
 import { corosyncAfter, type PcsCommand } from './pcs-corosync.ts';
 import { readPcsScript } from './pcs.ts';
+import { hasPlaceholder } from '../input/placeholders.ts';
 import { ensureWithinLimit } from '../limits.ts';
 import { crmshCommands } from './crmsh.ts';
 import { readPcsConfig } from './pcs-config.ts';
@@ -112,7 +113,9 @@ export async function readCib(
   const templates = childrenOf(section('resources'), 'template');
   const resources = resourcesIn(section('resources'), [], templates, places);
   const setup = scripts.findLast((script) => script.setup !== undefined)?.setup;
-  const isSetupFinal = setup !== undefined && !scripts.some((script) => script.mayChangeCorosync);
+  // A placeholder may stand for any number of nodes and links.
+  const namesNodes = setup?.nodes.every(({ name }) => !hasPlaceholder(name)) === true;
+  const isSetupFinal = namesNodes && !scripts.some((script) => script.mayChangeCorosync);
   const quorumCommands = scripts.flatMap((script) => script.quorumCommands);
   return {
     source,

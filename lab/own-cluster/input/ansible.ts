@@ -11,19 +11,73 @@ import {
 } from 'yaml';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { unlessThrows } from '../../util/errors.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { isNotes } from './notes.ts';
 
 /** The scalar values of an Ansible role's variables. */
 export type Variables = ReadonlyMap<string, string>;
 
 export const isTaskFile = (file: string, text: string): boolean =>
-  /\.ya?ml$/.test(file) && /^\s*(?:- )?(?:ansible\.\w+\.)?(?:command|shell|raw|template|hosts):/m.test(text);
+  /\.ya?ml$/.test(file) &&
+  file !== 'lab.yaml' &&
+  /^\s*(?:- )?(?:ansible\.\w+\.)?(?:command|shell|raw|template|hosts):/m.test(text);
 
-export function variablesOf(texts: ReadonlyMap<string, string | undefined>): Variables {
-  const rank = (file: string): number =>
-    ['defaults', 'group_vars', 'vars'].findIndex((folder) => `/${file}`.includes(`/${folder}/`));
-  const files = [...texts].filter(([file]) => rank(file) >= 0).sort(([a], [b]) => rank(a) - rank(b));
-  const docs = files.map(([, text = '']) => unlessThrows<unknown>(() => parse(text, { logLevel: 'error' })));
-  return new Map(docs.flatMap((each) => flattenScalars(each, '')));
+type Texts = ReadonlyMap<string, string | undefined>;
+
+/** Returns the precedence of a file of variables, or -1 for any other file. */
+const rankOf = (file: string): number =>
+  ['defaults', 'group_vars', 'vars'].findIndex((folder) => `/${file}`.includes(`/${folder}/`));
+
+const topNameOf = (name: string): string => name.replace(/\..*/, '');
+
+function variablesIn(text = ''): [string, string][] {
+  return flattenScalars(
+    unlessThrows<unknown>(() => parse(text, { logLevel: 'error' })),
+    '',
+  );
+}
+
+/**
+ * Returns the variables whose value is certain. lab does not work out which host gets which value, so a
+ * variable is unknown if a play, an inventory, or another file of the same precedence sets it too.
+ */
+export function variablesOf(texts: Texts): Variables {
+  const ranked = [...texts].filter(([file]) => rankOf(file) >= 0).sort(([a], [b]) => rankOf(a) - rankOf(b));
+  const definitions = ranked.flatMap(([file, text]) =>
+    variablesIn(text).map(([name, value]) => ({ name, value, rank: rankOf(file) })),
+  );
+  const setElsewhere = new Set(
+    [...texts].flatMap(([file, text = '']) => (rankOf(file) < 0 ? namesSetIn(file, text) : [])),
+  );
+  const certain = [...groupBy(definitions, ({ name }) => name)].flatMap(([name, all]): [string, string][] => {
+    const strongest = all.filter(({ rank }) => rank === all.at(-1)?.rank);
+    const [value, other] = new Set(strongest.map((each) => each.value));
+    return value === undefined || other !== undefined || setElsewhere.has(topNameOf(name))
+      ? []
+      : [[name, value]];
+  });
+  return new Map(certain);
+}
+
+/** Returns the names that a play, a task, an inventory or a call of ansible-playbook may set. */
+function namesSetIn(file: string, text: string): string[] {
+  if (isNotes(file, text)) return [];
+  const isYaml = /\.ya?ml$|(?:^|\/)host_vars\//.test(file);
+  const isInventory = /\.ini$|(?:^|\/)(?:hosts|inventor)/.test(file) || /^\[[\w-]+:vars\]/m.test(text);
+  if (!isYaml && !isInventory && !/ansible-playbook|extra_vars/.test(text)) return [];
+  // `name: "{{ name }}"` only passes the variable on.
+  const assignment = /(?<![\w.])(\w+)["']?(?:=|:(?=\s))(?!\s*["']?\{\{\s*\1\b)/g;
+  return [...text.matchAll(assignment)].map(([, name = '']) => name);
+}
+
+/** Returns the files of variables from which a template or a task gets a value. */
+export function usedVariableFiles(texts: Texts): Set<string> {
+  const variables = variablesOf(texts);
+  const mentioned = new Set([...texts.values()].flatMap((text) => text?.match(/(?<=\{\{\s*)\w+/g) ?? []));
+  const isUsed = ([name, value]: [string, string]): boolean =>
+    variables.get(name) === value && mentioned.has(topNameOf(name));
+  const used = [...texts].filter(([file, text]) => rankOf(file) >= 0 && variablesIn(text).some(isUsed));
+  return new Set(used.map(([file]) => file));
 }
 
 function flattenScalars(value: unknown, name: string): [string, string][] {
@@ -62,7 +116,7 @@ export function scriptOfTasks(text: string, ofRole: Variables): string {
     isNode(node) ? unlessThrows<unknown>(() => node.toJS(document)) : node;
   const variablesByMap = new Map<YAMLMap, Variables>();
   /** Returns the variables that a play, a block or a task sets. */
-  const variablesIn = (map: YAMLMap): Variables =>
+  const variablesSetBy = (map: YAMLMap): Variables =>
     variablesByMap.getOrInsertComputed(map, () => new Map(flattenScalars(plain(map.get('vars')), '')));
   visit(document, {
     Pair: (_, { key, value }, path) => {
@@ -73,7 +127,7 @@ export function scriptOfTasks(text: string, ofRole: Variables): string {
       if (command === undefined || path.some(isData)) return;
       const isBlock = isScalar(value) && value.type?.startsWith('BLOCK') === true;
       const first = lineCounter.linePos(value.range?.[0] ?? 0).line - (isBlock ? 0 : 1);
-      const scopes = [ofRole, ...maps.map(variablesIn)];
+      const scopes = [ofRole, ...maps.map(variablesSetBy)];
       const task = maps.findLast((each) => loopKeys.some((name) => each.has(name)));
       const loop = loopKeys.map((name) => plain(task?.get(name))).find((each) => each !== undefined);
       const itemName = task?.getIn(['loop_control', 'loop_var']);

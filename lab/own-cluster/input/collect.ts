@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { decodeText } from '../../util/input/decode-text.ts';
-import { count, listed } from '../../util/text/counted.ts';
+import { count } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { withPlainSpaces } from '../formats/keepalived-blocks.ts';
@@ -13,7 +13,9 @@ import { ensureWithinLimit } from '../limits.ts';
 import { checkpoint } from '../../util/time/checkpoint.ts';
 import { entriesOf, hasMoreFilesThan } from './entries.ts';
 import {
+  embeds,
   isCandidate,
+  isNotesFile,
   isNeverConfiguration,
   isReactorPromoter,
   kindByPath,
@@ -23,8 +25,17 @@ import {
   describeOtherFile,
 } from './file-kinds.ts';
 import { maskFor, withoutSecretsOfScript, type Mask } from './file-secrets.ts';
-import { filledIn, isTaskFile, scriptOfTasks, variablesOf, type Variables } from './ansible.ts';
+import {
+  filledIn,
+  isTaskFile,
+  scriptOfTasks,
+  usedVariableFiles,
+  variablesOf,
+  type Variables,
+} from './ansible.ts';
 import { followSetupScripts, kindOfCommands, kindOfScript } from './script-gaps.ts';
+import { collectHint, noConfiguration } from './no-configuration.ts';
+import { isProcessList, sightingsIn, type Sighting } from './sightings.ts';
 import { commandsInTranscript } from '../shell/transcript.ts';
 import { partsOf, type Part } from '../shell/written-files.ts';
 
@@ -41,6 +52,8 @@ export interface Collected {
   unread: UnreadableError[];
   /** The files with which drbd-reactor manages a service. */
   reactorFiles: string[];
+  /** The signs of other software and of data, in all files. */
+  sightings: Sighting[];
   secrets?: ComparedSecret[] | undefined;
 }
 
@@ -49,8 +62,6 @@ const nfsStatePath = /(?:^|\/)var\/lib\/nfs$/;
 const mib = 1024 * 1024;
 
 const targetOf = (file: string, link: string): string => posix.join(posix.dirname(file), link);
-
-export const collectHint = "'lab collect <host>...' copies the files from the servers";
 
 /**
  * Reads the files of a cluster from a folder, an archive or a single file.
@@ -64,10 +75,18 @@ export async function collect(path: string, signal?: AbortSignal): Promise<Colle
     links,
     isReport: [...texts.keys()].some((file) => reportPath.test(file)),
     variables: variablesOf(texts),
+    variableFiles: usedVariableFiles(texts),
     referenced: new Set([...referencedByKeepalived(texts), ...resourceScriptsAmong(texts)]),
     mask: maskFor([...texts].map(([file, text = '']) => ({ file, text }))),
   };
-  const collected: Collected = { sources: [], others: [], unchecked: [], unread: [], reactorFiles: [] };
+  const collected: Collected = {
+    sources: [],
+    others: [],
+    unchecked: [],
+    unread: [],
+    reactorFiles: [],
+    sightings: sightingsIn(texts, folder.isReport),
+  };
   const linkTargets = new Set(
     [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
   );
@@ -84,18 +103,20 @@ export async function collect(path: string, signal?: AbortSignal): Promise<Colle
   const hasConfiguration = collected.sources.some(
     ({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== '',
   );
-  if (!hasConfiguration) throw collected.unread[0] ?? noConfiguration(path, collected);
+  const ofScripts = scripts?.unchecked ?? [];
+  const embedded = collected.unchecked.filter(
+    ({ at }) => !ofScripts.some((each) => each.at.file === at.file),
+  );
+  const gaps = [...ofScripts, ...embedded];
+  if (!hasConfiguration && gaps.length === 0) throw collected.unread[0] ?? noConfiguration(path, collected);
   const reactorGaps = collected.reactorFiles.map((file) => ({
     text: 'drbd-reactor manages a service, and lab does not check its files',
     at: firstLineOf(file),
     remedy: "Review this file yourself. To test the running cluster, use 'lab measure'.",
   }));
-  const unchecked = [
-    ...reactorGaps,
-    ...linesInOtherEncoding(collected.sources, texts),
-    ...(scripts?.unchecked ?? []),
-  ];
-  return { ...collected, ...scripts, unchecked, secrets: comparedSecrets(collected.sources, texts) };
+  const unchecked = [...reactorGaps, ...linesInOtherEncoding(collected.sources, texts), ...gaps];
+  const others = collected.others.filter(({ file }) => !gaps.some(({ at }) => at.file === file));
+  return { ...collected, ...scripts, others, unchecked, secrets: comparedSecrets(collected.sources, texts) };
 }
 
 /** A CIB has many lines of status that lab does not read, and keepalived.conf has a limit of its own. */
@@ -111,6 +132,7 @@ interface Folder extends Texts {
   /** True for the output of a tool such as crm_report, most of which is not configuration. */
   isReport: boolean;
   variables: Variables;
+  variableFiles: ReadonlySet<string>;
   /** The names of the files that keepalived calls or includes, and of the scripts of resources. */
   referenced: ReadonlySet<string>;
   mask: Mask;
@@ -165,12 +187,24 @@ function addFile(file: string, folder: Folder, collected: Collected): void {
     return;
   }
   const isWanted = !isReport || kindByPath(file) !== undefined;
-  const sources = isText(text) && isWanted ? sourcesIn(file, text, folder) : [];
+  const found = isText(text) && isWanted ? sourcesIn(file, text, folder) : [];
+  const sources = found.filter((each) => each.path !== undefined || !embeds(file, text ?? '', each.kind));
+  if (sources.length < found.length)
+    collected.unchecked.push({
+      text: 'This file contains a part of the configuration, but lab cannot tell what the servers get from it',
+      at,
+    });
   if (link !== undefined && nfsStatePath.test(file))
     collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
-  else if (isReactorPromoter(text)) collected.reactorFiles.push(file);
-  else if (sources.length === 0) collected.others.push({ file, content: describeOtherFile(file, text) });
-  else collected.sources.push(...sources);
+  else if (isReactorPromoter(text) && !isNotesFile(file, text ?? '')) collected.reactorFiles.push(file);
+  else if (found.length > 0) collected.sources.push(...sources);
+  else if (!isProcessList(file) && !folder.variableFiles.has(file))
+    collected.others.push({ file, content: contentOf(file, text, collected.sightings) });
+}
+
+function contentOf(file: string, text: string | undefined, sightings: readonly Sighting[]): string {
+  const owner = sightings.find(({ isFile, at }) => isFile && at.file === file);
+  return owner === undefined ? describeOtherFile(file, text) : `configuration of ${owner.name}`;
 }
 
 const isText = (text: string | undefined): text is string => text !== undefined && !text.includes('\0');
@@ -192,20 +226,6 @@ function comparedSecrets(sources: Source[], texts: Texts['texts']): ComparedSecr
   return servers.length > 1 ? compareSecrets(new Map(servers)) : [];
 }
 
-function noConfiguration(path: string, collected: Collected): UsageError {
-  const found = [
-    ...collected.reactorFiles.map((file) => `${file} (a drbd-reactor promoter)`),
-    ...othersInWords(collected),
-    ...collected.sources.map(({ file, text }) => (text.trim() === '' ? `${file} (empty)` : file)),
-  ];
-  return new UsageError(
-    `${path} contains no cluster configuration\n` +
-      'missing: ha.cf and haresources, or corosync.conf and the configuration of Pacemaker, or keepalived.conf, or the DRBD configuration\n' +
-      `found: ${found.length === 0 ? 'nothing; it is empty' : listed(found, 8)}`,
-    collectHint,
-  );
-}
-
 /** Returns a file as a source. For a script, also returns the files that it writes. */
 function sourcesIn(file: string, written: string, { variables, referenced, mask }: Folder): Source[] {
   const isTasks = isTaskFile(file, written);
@@ -215,7 +235,7 @@ function sourcesIn(file: string, written: string, { variables, referenced, mask 
       : written;
   if (referenced.has(posix.basename(file)) && kindByPath(file) === undefined)
     return [{ file, kind: 'verbatim', text: mask({ file, kind: 'verbatim', text }) }];
-  if (isNeverConfiguration(file)) return [];
+  if (isNeverConfiguration(file) || isNotesFile(file, written)) return [];
   const parts = kindOf(file, '') === 'verbatim' ? [{ text }] : partsOf(text);
   const maskWritten = withoutSecretsOfScript(text);
   return parts.flatMap((original: Part) => {
@@ -231,10 +251,6 @@ function sourcesIn(file: string, written: string, { variables, referenced, mask 
     if (![...clusterKinds, 'verbatim', 'fstab'].includes(kind)) return source;
     return { ...source, text: part.path === undefined ? mask(source) : maskWritten(part.text) };
   });
-}
-
-function othersInWords({ others }: Pick<Collected, 'others'>): string[] {
-  return others.map(({ file, content }) => (content === '' ? file : `${file} (${content})`));
 }
 
 /** Reads the texts and symbolic links below a path. The text of a file that was not opened is undefined. */

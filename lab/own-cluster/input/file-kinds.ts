@@ -1,5 +1,6 @@
 import { basename } from 'node:path/posix';
 import { distance } from 'fastest-levenshtein';
+import { isNotes } from './notes.ts';
 
 /**
  * `verbatim` files, such as scripts, can be copied to the twin as they are. `versions` files list installed
@@ -79,7 +80,7 @@ export const reportPath = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
  * Returns the path that the patterns are matched against. A template such as ha.cf.j2 counts as the file that
  * it generates.
  */
-const pathToMatch = (file: string): string =>
+export const pathToMatch = (file: string): string =>
   `/${file.toLowerCase().replace(/\.(?:j2|erb|tm?pl|template)$/, '')}`;
 
 export const isNeverConfiguration = (file: string): boolean => neverConfiguration.test(pathToMatch(file));
@@ -125,28 +126,49 @@ export function isCandidate(file: string): boolean {
   );
 }
 
+/** Returns true for notes. A file with the name that a daemon reads is none, whatever it contains. */
+export const isNotesFile = (file: string, text: string): boolean =>
+  kindByPath(file) === undefined && isNotes(file, text);
+
+/** Matches the files that other languages and tools read. They may contain a configuration, but are none. */
+const otherLanguage =
+  /\.(?:(?:ba)?sh|py|pl|rb|pp|sls|tf|nix|ya?ml|json)$|\/(?:docker|vagrant|make)file$|\/user-data$/;
+
+/** Returns true if the text of a daemon's file is only a part of this script or program. */
+export function embeds(file: string, text: string, kind: Kind): boolean {
+  const isProgram = text.startsWith('#!/') || otherLanguage.test(pathToMatch(file));
+  const isOfDaemon = clusterKinds.includes(kind) && !pacemakerKinds.includes(kind);
+  return isProgram && isOfDaemon && kindByPath(file) === undefined;
+}
+
 export function kindOf(file: string, text: string): Kind | undefined {
   const pathKind = kindByPath(file);
   // Some people save the output of crm configure show as cib.xml.
   if (pathKind === 'cib' && !text.trimStart().startsWith('<')) return 'crmsh';
   if (pathKind !== undefined) return pathKind;
-  if (isNeverConfiguration(file)) return undefined;
+  if (isNeverConfiguration(file) || isNotes(file, text)) return undefined;
   // A file such as etc/keepalived/keepalived-backup.conf is not a script.
   if (verbatimPath.test(`/${file}`) && !/keepalived[^/]*\.conf[^/]*$/.test(file)) return 'verbatim';
   return kindsByContent.find(([pattern]) => pattern.test(text))?.[1];
 }
 
+export function isLog(file: string): boolean {
+  const isNamedLikeLog = /log(?:s|file)?(?![a-z])|^log|messages|journal|ha-debug/i.test(basename(file));
+  return isNamedLikeLog && !/\.(?:conf|cfg|cnf|ya?ml|j2|(?:ba)?sh|py|service)$|cron/.test(file);
+}
+
 /** Describes a file that is not cluster configuration, e.g. 'a log'; empty if its type is unknown. */
 export function describeOtherFile(file: string, text: string | undefined): string {
-  const isNamedLikeLog = /log(?:s|file)?(?![a-z])|^log|messages|journal|ha-debug/i.test(basename(file));
-  if (isNamedLikeLog && !/\.(?:conf|cfg|cnf|ya?ml|j2|(?:ba)?sh|py|service)$/.test(file)) return 'a log';
+  if (isLog(file)) return 'a log';
   if (/authkey|\.(?:key|pem)$/.test(file)) return 'a secret';
   if (text === undefined) return '';
   if (text.includes('\0')) return 'a binary file';
   if (/^apiVersion:/m.test(text) && /^kind:/m.test(text)) return 'a Kubernetes manifest';
   const clusterCommand =
     /^[\s$#>]*(?:\[.*\][#$] )?(?:sudo )?(?:pcs (?:resource|stonith|constraint|property)|crm configure|drbdadm) /m;
-  if (!clusterCommand.test(text)) return '';
+  const quotesConfiguration = isNotes(file, text) && kindsByContent.some(([pattern]) => pattern.test(text));
+  if (!clusterCommand.test(text))
+    return quotesConfiguration ? 'notes that quote a configuration, which was not checked' : '';
   return `${text.startsWith('#!') ? 'a script' : 'notes'} with commands, which were not checked`;
 }
 

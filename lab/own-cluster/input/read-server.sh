@@ -126,4 +126,11 @@ begin file packages.txt
   { dpkg -l | grep '^ii' || rpm -qa; } | grep -E 'pacemaker|corosync|heartbeat|drbd|resource-agents|nfs-|keepalived'
 } 2>/dev/null
 
+# The names of the running programs show what answers at an address, e.g. a database. Their arguments are left out.
+programs=$(set +f && cat proc/[0-9]*/comm 2>/dev/null | grep -v / | sort -u)
+if [ -n "$programs" ]; then
+  begin file processes.txt
+  printf '%s\n' "$programs"
+fi
+
 begin end ''

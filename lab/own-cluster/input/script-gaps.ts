@@ -7,7 +7,7 @@ import { fileCallOf } from '../shell/wrappers.ts';
 import { writesOf, type FileChange } from '../shell/written-files.ts';
 import { firstLineOf, type Line, type Source } from '../source.ts';
 import { isTaskFile } from './ansible.ts';
-import { clusterKinds, kindByPath, kindOf, type Kind } from './file-kinds.ts';
+import { clusterKinds, isNotesFile, kindByPath, kindOf, type Kind } from './file-kinds.ts';
 
 interface SetupScript {
   file: string;
@@ -18,7 +18,7 @@ interface SetupScript {
 
 const auditedKinds = [...clusterKinds, 'exports', 'nfs.conf', 'sbd'];
 
-const looksLikeScript = (file: string, text: string): boolean =>
+export const looksLikeScript = (file: string, text: string): boolean =>
   file.endsWith('.sh') || /^#!.*sh\b/.test(text);
 
 /** Returns `pcs` or `crmsh` for a script with such commands in any position, e.g. after `then`. */
@@ -51,7 +51,8 @@ export function followSetupScripts(
   for (const [file, text = ''] of texts) {
     const own = sourcesByFile.get(file) ?? [];
     const isRead = own.some(({ kind, path }) => kind === 'pcs' || path !== undefined);
-    if (own.some(({ kind }) => kind === 'verbatim') || text.includes('\0')) continue;
+    if (own.some(({ kind }) => kind === 'verbatim') || text.includes('\0') || isNotesFile(file, text))
+      continue;
     if (own.length > 0 && isTaskFile(file, text)) {
       const tasks = 'These are Ansible tasks. Their conditions, loops and modules were not evaluated';
       unchecked.push({ text: tasks, at: firstLineOf(file) });
@@ -59,8 +60,12 @@ export function followSetupScripts(
       scripts.push({ file, commands: scriptOf({ text }).commands, sources: own });
   }
   const changing = changingFunctionsOf(scripts);
+  const suppliedKinds = new Set(sources.map(({ kind }) => kind));
   for (const script of scripts)
-    unchecked.push(...ownGapsOf(script, suppliedNames), ...callsOfOtherFunctions(script, changing));
+    unchecked.push(
+      ...ownGapsOf(script, suppliedNames, suppliedKinds),
+      ...callsOfOtherFunctions(script, changing),
+    );
   const uncertain = uncertainlyRun(scripts);
   for (const { at, file } of uncertain) unchecked.push({ text: `${file} may or may not run`, at });
   const uncertainFiles = new Set(uncertain.map(({ file }) => file));
@@ -70,11 +75,22 @@ export function followSetupScripts(
   };
 }
 
-function ownGapsOf({ file, commands, sources }: SetupScript, suppliedNames: ReadonlySet<string>): Line[] {
+function ownGapsOf(
+  { file, commands, sources }: SetupScript,
+  suppliedNames: ReadonlySet<string>,
+  suppliedKinds: ReadonlySet<Kind>,
+): Line[] {
   const reachable = commands.filter(({ runs }) => runs !== 'never');
   const { otherChanges } = writesOf(commands, (name) => suppliedNames.has(name));
   // A script from which lab reads nothing is listed as not used, unless it may have written a missing part.
-  const changes = otherChanges.filter((each) => sources.length > 0 || each.uncertainText !== undefined);
+  const isMissingPart = ({ path, uncertainText }: FileChange): boolean => {
+    const kind = kindByPath(path);
+    return (
+      uncertainText !== undefined ||
+      (kind !== undefined && clusterKinds.includes(kind) && !suppliedKinds.has(kind))
+    );
+  };
+  const changes = otherChanges.filter((each) => sources.length > 0 || isMissingPart(each));
   const edits = changes
     .filter(isAudited)
     .map((each) => ({ text: changeText(each), at: { file, line: each.line } }));

@@ -115,6 +115,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   'an export without any mount': [
     exporting('/srv *(rw)', grove(address, ...ipmi)),
     'not-replicated exports:1',
+    'not-checked exports:1',
   ],
   'a bind mount from the disk': [bound('/srv/shop/a')],
   'an export on a bind mount from a local folder': [

@@ -60,6 +60,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   'the only application of an address, banned from one server': [
     grove('location only-ash app -inf: yew', app, address, 'colocation together inf: app addr', ...ipmi),
     'no-takeover! crm.txt:1',
+    'not-checked crm.txt:2',
   ],
   'a database that replicates asynchronously': [database('async', onPrimary), 'async-replication! crm.txt:1'],
   'a database that replicates synchronously': [database('sync', onPrimary), 'not-checked crm.txt:1'],

@@ -135,10 +135,12 @@ const cases: Record<string, Record<string, [Files, ...string[]]>> = {
         conf(front(priority, 'notify_master "/usr/bin/logger master && systemctl start nginx"')),
       ),
       'script-not-run! ash/keepalived.conf:8',
+      'unwatched ash/keepalived.conf:1',
     ],
     'an argument of notify_master without quotes': [
       pair((priority) => conf(front(priority, 'notify_master /usr/bin/systemctl start nginx'))),
       'script-not-run! ash/keepalived.conf:8',
+      'unwatched ash/keepalived.conf:1',
     ],
     'a redirection in notify_master': [
       pair((priority) => conf(front(priority, 'notify_master "/bin/echo MASTER > /run/state"'))),

@@ -217,14 +217,14 @@ describe('the audit of keepalived', function () {
     });
 
   const databaseChecks = {
-    mysqladmin: 'mysqladmin ping',
-    psql: 'echo "select 1" | /opt/pg/bin/psql',
-    'redis-cli': '[ "$(redis-cli ping)" = PONG ]',
+    'MySQL or MariaDB': 'mysqladmin ping',
+    PostgreSQL: 'echo "select 1" | /opt/pg/bin/psql',
+    Redis: '[ "$(redis-cli ping)" = PONG ]',
   };
   for (const [program, command] of Object.entries(databaseChecks))
-    it(`does not vouch for a database that a check asks with ${program}`, async () => {
+    it(`does not vouch for ${program} if a check asks it`, async () => {
       expect(await verdictsOf(withScript(0, command))).to.deep.equal([
-        `warning not-checked web.sh:2: This line uses ${program}, and lab does not check how that database replicates its data.`,
+        `warning not-checked web.sh:2: This line uses ${program}, and lab does not check how its data gets to the other server.`,
       ]);
     });
 
@@ -307,7 +307,7 @@ describe('the audit of keepalived', function () {
       'this server: its peer takes over 192.0.2.50; the priorities decide when it returns',
       'check web on this server: the priority of its peer decides who holds 192.0.2.50',
       'interface eth0 on this server: its peer takes over 192.0.2.50; the priorities decide when the interface recovers',
-      'assuming: the peer, whose file is missing, has matching settings',
+      'assuming: the peer, whose file lab has not read, has matching settings',
     ]);
   });
 
@@ -325,7 +325,7 @@ describe('the audit of keepalived', function () {
       });
       expect(findings.map(({ message }) => message)).to.deep.equal([
         'lab cannot build a twin: this cluster has 3 nodes.',
-        'The service at 192.0.2.50 runs on every server, and keeps no data that has to move with it.',
+        'Only 192.0.2.50 has to move. The files do not show which service answers there, so the audit covers neither that service nor its data.',
         'The other servers have matching files, with their own priorities.',
       ]);
     });

@@ -13,6 +13,9 @@ const unfenced = (resource: string) =>
     address,
     'group shop app addr',
   );
+/** lab knows neither a nor b, and finds no storage for them. */
+const unknownData = ['not-checked crm.txt:1', 'not-checked crm.txt:2'];
+
 const twoServices = (...more: string[]) =>
   grove(
     ...['a', 'b'].map((name) => `primitive ${name} systemd:${name} op monitor interval=9`),
@@ -64,7 +67,7 @@ describe('what the audit says about failures', function () {
       'an unknown service',
       unfenced('systemd:shop'),
       'warning',
-      'When the servers lose contact, both run app. The cluster manages no storage, so no writes are lost unless the service stores data elsewhere.',
+      'When the servers lose contact, both run app. lab has found no storage, but if the service keeps data, its writes may conflict or be lost.',
     ],
   ];
   for (const [name, files, severity, consequence] of harms)
@@ -86,7 +89,7 @@ describe('what the audit says about failures', function () {
       'it is fenced; yew takes over a; it takes over b when it returns',
       'if it runs b: yew takes over b; it takes b back when it returns',
     ]);
-    expect(await verdictsOf(files)).to.deep.equal(['fails-back crm.txt:2']);
+    expect(await verdictsOf(files)).to.deep.equal(['fails-back crm.txt:2', ...unknownData]);
   });
 
   it('covers a second service that is not tied to the first', async () => {
@@ -102,13 +105,13 @@ describe('what the audit says about failures', function () {
       'it is fenced; yew takes over a; Pacemaker stops b on the remaining nodes',
       'if it runs b: no node takes over b',
     ]);
-    expect(await verdictsOf(files)).to.deep.equal(['no-takeover crm.txt:3']);
+    expect(await verdictsOf(files)).to.deep.equal(['no-takeover crm.txt:3', ...unknownData]);
   });
 
   it('covers a second service that cannot move', async () => {
     const files = twoServices('location only b -inf: yew');
     expect((await rowsOf(files)).join()).to.include('no node takes over b');
-    expect(await verdictsOf(files)).to.deep.equal(['no-takeover crm.txt:3']);
+    expect(await verdictsOf(files)).to.deep.equal(['no-takeover crm.txt:3', ...unknownData]);
   });
 
   it('covers a service without a disk beside one on DRBD', async () => {

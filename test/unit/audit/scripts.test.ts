@@ -102,7 +102,6 @@ const cases: Record<string, [Files, ...string[]]> = {
   'a here-document that sed changes on its way': [
     forCrmsh('cat <<EOF | sed s/false/true/ | crm configure'),
     'not-checked setup.sh:4',
-    'no-fencing setup.sh:1',
     'not-checked setup.sh:1',
   ],
   'crm in a function and a loop': [
@@ -159,8 +158,11 @@ describe('the audit of setup scripts', function () {
   });
 
   it('does not say that fencing is on if a command that it leaves out may switch it off', async () => {
-    const [unsure] = await notesOf(script(...service, `ready && ${off}`), 'no-fencing');
-    expect(unsure?.message).to.contain('The part of the configuration that lab could read');
+    const unsure = script(...service, `ready && ${off}`);
+    expect(await notesOf(unsure, 'no-fencing')).to.deep.equal([]);
+    expect((await notesOf(unsure, 'not-checked')).map(({ message }) => message)).to.include(
+      'lab could read only a part of the configuration, and cannot tell whether the servers are fenced.',
+    );
     const [sure] = await notesOf(script(...service), 'no-fencing');
     expect(sure?.message).to.contain('Fencing is on');
   });

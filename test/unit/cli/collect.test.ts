@@ -95,6 +95,22 @@ describe('lab collect', () => {
       );
     }));
 
+  it('lists the running programs, from which the audit learns of a database', () =>
+    inFolder(async (folder) => {
+      const programs = { 1: 'systemd', 2: 'kworker/0:1', 30: 'postgres', 31: 'postgres' };
+      const files = Object.entries(programs).map(([id, name]) => [`proc/${id}/comm`, `${name}\n`] as const);
+      await writeFiles(join(folder, 'server'), new Map(files));
+      await collectIn(folder, ['one']);
+      expect(readFileSync(join(folder, 'my-cluster/one/processes.txt'), 'utf8')).to.equal(
+        'postgres\nsystemd\n',
+      );
+      const { sightings } = await collect(join(folder, 'my-cluster'));
+      const stores = sightings.filter(({ role }) => role === 'store');
+      expect(stores.map(({ name, at }) => `${name} ${at.file}`)).to.deep.equal([
+        'PostgreSQL one/processes.txt',
+      ]);
+    }));
+
   it('lists the lines in which it replaced a secret', () =>
     inFolder(async (folder) => {
       const { stdout } = await collectIn(folder, ['one']);

@@ -9,6 +9,30 @@ function commandsOf(tasks: string, defaults = ''): string[] {
   );
 }
 
+describe('the default of a role', () => {
+  const valueBeside = (files: Record<string, string>) =>
+    variablesOf(new Map(Object.entries({ 'roles/a/defaults/main.yml': 'vip: one', ...files }))).get('vip');
+
+  const overrides = {
+    'a play': { 'site.yml': '- hosts: all\n  vars:\n    vip: two' },
+    'a parameter of the role': { 'site.yml': '- hosts: all\n  roles: [{ role: a, vip: "{{ other }}" }]' },
+    'an inventory': { production: '[lb]\nash\n[lb:vars]\nvip=two' },
+    'a host': { 'host_vars/ash': 'vip: two' },
+    'two groups': { 'group_vars/east.yml': 'vip: two', 'group_vars/west.yml': 'vip: three' },
+    'the command line': { 'run.sh': 'ansible-playbook site.yml -e vip=two' },
+  };
+  for (const [what, files] of Object.entries(overrides))
+    it(`is unknown beside a value in ${what}`, () => {
+      expect(valueBeside(files)).to.equal(undefined);
+    });
+
+  it('gives way to the only group, but not to notes or to a task that passes it on', () => {
+    expect(valueBeside({ 'group_vars/all.yml': 'vip: two' })).to.equal('two');
+    expect(valueBeside({ 'README.md': 'ansible-playbook -e vip=two' })).to.equal('one');
+    expect(valueBeside({ 'site.yml': '- command: pcs resource update a vip={{ vip }}' })).to.equal('one');
+  });
+});
+
 describe('the commands of Ansible tasks', () => {
   it('include folded and literal items of a loop', () => {
     const tasks = `- command: "{{ item }}"

@@ -38,7 +38,7 @@ const cases: Record<string, Record<string, string>> = {
   'the output of crm': { 'cib.txt': 'primitive a stonith:fence_apc params passwd="«$hush»"' },
   'the output of pcs': { 'a.txt': ' Resource: a (class=stonith type=b)\n  Attributes: passwd=«$hush»' },
   'a script of pcs, with fields and prose': {
-    'a.txt':
+    'a.pcs':
       "Then (as root):\npcs stonith create a b ip=<address> passwd=$A\npcs stonith create c d passwd='«$b»' key=$C",
   },
   'a unit': { 'etc/systemd/system/a.service': 'Environment=PW=«$hush»\nExecStart=/bin/a --password ${PW}' },

@@ -1,6 +1,7 @@
 import type { Configuration, Resource } from '../../cluster.ts';
-import { isPromotable, kindOf, managerOf, resourcesOf } from '../../resources.ts';
-import { valueOf, type Line } from '../../source.ts';
+import { isHarmless } from '../../other-software.ts';
+import { isPromotable, kindOf, resourcesOf } from '../../resources.ts';
+import { valueOf } from '../../source.ts';
 
 /** Returns true if a resource provides a disk or a file system whose path its parameters do not show. */
 export function isUnknownStorage({ type }: Resource): boolean {
@@ -12,7 +13,7 @@ export function isUnknownStorage({ type }: Resource): boolean {
  * targets (but not their LUNs).
  */
 export const agentsWithoutData =
-  /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|rpcbind|lsyncd|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
+  /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|LVSSyncDaemonSwap|ICP|AudibleAlarm|WinPopup|dnsupdate|ipsec|ovsmonitor|pingd?|ifspeed|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|rpcbind|lsyncd|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
 
 /**
  * Returns the folders of the host and the named volumes that a container may write to; undefined for another
@@ -30,6 +31,11 @@ export function containerVolumesOf({ agent, params }: Resource): string[] | unde
 
 /** Returns true if the user's own script for a resource promotes or mounts something. */
 export const managesStorage = ({ ownScript }: Resource): boolean => (ownScript?.storage.length ?? 0) > 0;
+
+export const isStorage = (resource: Resource): boolean =>
+  ['drbd', 'filesystem', 'volumes', 'lun'].includes(kindOf(resource)) ||
+  isUnknownStorage(resource) ||
+  managesStorage(resource);
 
 /**
  * Returns the resources that may promote or mount something unseen, because lab lacks their script or cannot
@@ -51,7 +57,7 @@ export function keepsData(resource: Resource): 'yes' | 'no' | 'unknown' {
   if (managesStorage(resource)) return 'yes';
   const kind = kindOf(resource);
   const isNetworkOnly = ['address', 'ping', 'portblock', 'fence', 'apache', 'nginx'].includes(kind);
-  if (isNetworkOnly || agentsWithoutData.test(resource.type)) return 'no';
+  if (isNetworkOnly || agentsWithoutData.test(resource.type) || isHarmless(resource.type)) return 'no';
   const volumes = containerVolumesOf(resource);
   if (volumes !== undefined) return volumes.length > 0 ? 'yes' : 'no';
   const isKnownStore =
@@ -74,25 +80,4 @@ export function selfReplicating(configuration: Configuration): Resource[] {
     (each) => kindOf(each) === 'filesystem' || isUnknownStorage(each) || managesStorage(each),
   );
   return all.filter((each) => isPromotable(each) || (!hasStorage && database.test(each.type)));
-}
-
-/** Matches the name of a database's server or client, also at the end of a path. */
-const databaseProgram =
-  /(?<![^\s/`(;|&"'])(?:mysql(?:d|admin)?|mariadb(?:d|-admin)?|psql|postgres(?:ql)?|postmaster|pg_(?:ctl|isready)|redis-(?:cli|server)|mongo(?:d|sh)?)(?=$|[\s`);|&"'])/;
-
-/**
- * Returns the first line with which keepalived checks or controls a database, if that database must replicate
- * its own data and is not among the resources. `text` is the name of the program.
- */
-export function databaseBehindKeepalived(configuration: Configuration): Line | undefined {
-  const { commands = [], processes = [] } = configuration.keepalived ?? {};
-  if (managerOf(configuration) !== 'keepalived') return undefined;
-  if (resourcesOf(configuration).some((each) => keepsData(each) === 'yes')) return undefined;
-  const tracked = processes.flatMap(({ options }) => options.map(({ value, at }) => ({ text: value, at })));
-  const withoutMessages = (command: string): string =>
-    command.replace(/\b(?:echo|printf|logger) [^|;&]*/g, '');
-  return [...commands, ...tracked].flatMap(({ text, at }) => {
-    const [program] = databaseProgram.exec(withoutMessages(text)) ?? [];
-    return program === undefined ? [] : { text: program, at };
-  })[0];
 }

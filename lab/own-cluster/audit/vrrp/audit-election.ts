@@ -1,8 +1,17 @@
 // Simulates keepalived's election for a user's cluster, and derives the findings from it.
 import { memoised } from '../../../util/memoised.ts';
 import { listed } from '../../../util/text/counted.ts';
+import { hasNonstandardName } from '../../choose-sources.ts';
 import type { OwnCluster } from '../../cluster.ts';
-import { firstLineOf, optionOf, placeText, type Line, type Option, type Place } from '../../source.ts';
+import {
+  firstLineOf,
+  nameOf,
+  optionOf,
+  placeText,
+  type Line,
+  type Option,
+  type Place,
+} from '../../source.ts';
 import { finding, type AuditFinding } from '../finding.ts';
 import { droppedTraffic } from './client-traffic.ts';
 import { complaintsAbout } from './complaints.ts';
@@ -34,6 +43,8 @@ function auditServers(servers: readonly Server[], cluster: OwnCluster): Election
   const complaints = servers.flatMap(complaintsAbout);
   // After a mistake in the syntax, lab's own objections would only repeat it.
   const mistake = complaints.find(isSerious);
+  const excerpts = servers.find((server) => complaintsAbout(server).some((each) => isExcerpt(server, each)));
+  if (excerpts !== undefined) return ofExcerpts(excerpts);
   if (mistake !== undefined) return { findings: complaints, whyNotSimulated: correctFirst(mistake) };
   const refused = refusals(servers);
   const ofFiles = [
@@ -46,6 +57,23 @@ function auditServers(servers: readonly Server[], cluster: OwnCluster): Election
   if (obstacle !== undefined) return { findings: ofFiles, whyNotSimulated: correctFirst(obstacle) };
   const simulated = simulateServers(servers, firstLineOf(first.keepalived.source.file));
   return { ...simulated, findings: [...ofFiles, ...simulated.findings] };
+}
+
+/**
+ * Returns true if keepalived refuses a file that no server would give to it: one that is not named like a
+ * configuration, or that has another name and the instances of several servers.
+ */
+function isExcerpt({ keepalived: { source } }: Server, complaint: AuditFinding): boolean {
+  if (!isSerious(complaint) || !hasNonstandardName(source)) return false;
+  return !/\.(?:conf|cfg)\b/.test(nameOf(source)) || complaint.message.includes('already defined');
+}
+
+function ofExcerpts({ keepalived: { source } }: Server): ElectionAudit {
+  const text =
+    'keepalived would refuse this file, but it may be notes and not the keepalived.conf of a server';
+  const remedy = 'Give the keepalived.conf of each server, under that name and in a folder of its own.';
+  const findings = [{ ...notChecked({ text, at: firstLineOf(source.file) }, remedy), preventsStart: true }];
+  return { findings, whyNotSimulated: `${source.file} may be notes` };
 }
 
 const correctFirst = (at: Place): string => `correct ${placeText(at)} first`;

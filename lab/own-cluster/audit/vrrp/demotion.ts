@@ -6,7 +6,7 @@ import { releasedBy, type Released } from '../../formats/notify-scripts.ts';
 import { optionOf, placeText, valueOf } from '../../source.ts';
 import { finding, seriousIf, type AuditFinding } from '../finding.ts';
 import { callOfCheck } from './check-commands.ts';
-import { isOut } from './election.ts';
+import { holdersOf, isOut, type Masters } from './election.ts';
 import type { Router } from './routers.ts';
 import { assumedPeer, type Server } from './servers.ts';
 import { affectedBy, failureOf, type Simulation, type Trial } from './simulate.ts';
@@ -63,7 +63,11 @@ function stepDownsIn({ trials, starts }: Simulation): StepDown[] {
     }));
     const risen =
       failed.kind === 'server' ? [...new Set(after.flat())].filter((each) => !before.includes(each)) : [];
-    const displaced = risen.filter((router) => recovered.some((masters) => !masters.includes(router)));
+    // Of several standbys, another one may have risen instead. That is no failback.
+    const isTakenBack = (router: Router, masters: Masters): boolean =>
+      !masters.includes(router) &&
+      router.addresses.some((address) => holdersOf(address, masters).includes(part.server));
+    const displaced = risen.filter((router) => recovered.some((masters) => isTakenBack(router, masters)));
     return [...failing, ...displaced.map((router) => displacedBy(part.server, router))];
   });
   // The priority of the assumed peer is unknown. If the servers preempt, one of them takes the addresses back.

@@ -18,6 +18,7 @@ import {
   type Simulation,
   type Trial,
 } from './simulate.ts';
+import { unwatchedProgramOf } from '../unwatched-service.ts';
 
 type Row = readonly [label: string, text: string];
 
@@ -51,9 +52,15 @@ export function electionOutcomes(cluster: OwnCluster): Row[] {
   return [
     ...startRows(simulation),
     ...failures,
+    ...unwatchedRows(cluster),
     ...caveats(servers, findings),
     ...assumptions(simulation, servers),
   ];
+}
+
+function unwatchedRows(cluster: OwnCluster): Row[] {
+  const program = unwatchedProgramOf(cluster);
+  return program === undefined ? [] : [[program, 'nothing takes over, because no check watches it']];
 }
 
 /** Returns why clients may not be served, although a server holds the address. */
@@ -102,7 +109,7 @@ function assumptions(simulation: Simulation, servers: readonly Server[]): Row[] 
     ),
   );
   const assumed = [
-    ...(hasAssumedPeer(simulation) ? ['the peer, whose file is missing, has matching settings'] : []),
+    ...(hasAssumedPeer(simulation) ? ['the peer, whose file lab has not read, has matching settings'] : []),
     ...(checks.length > 0 ? [`a standby passes ${listed(checks)}`] : []),
     ...(needsDefaultUser ? ['the user keepalived_script exists; without it, no script runs'] : []),
     ...(release === undefined ? [] : [`keepalived is older than ${release}`]),

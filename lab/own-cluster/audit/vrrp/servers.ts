@@ -51,7 +51,7 @@ function nameOf({ folder, sources }: Configuration, { source }: Keepalived): str
   const hostName = sources.find(({ kind, file }) => kind === 'hostname' && file.startsWith(`${folder}/`));
   if (hostName !== undefined) return hostName.text.trim();
   if (folder !== source.file) return basename(folder);
-  const rest = basename(folder).replace(/keepalived|\.conf\b/g, '');
+  const rest = basename(folder).replace(/keepalived|\.(?:conf|sh)\b/g, '');
   return rest.replace(/^[._-]+|[._-]+$/g, '') || folder;
 }
 
