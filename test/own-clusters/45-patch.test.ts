@@ -123,7 +123,7 @@ describe('a patch', () => {
 
   it('has commands that set a parameter whose value looks like options [long]', async () => {
     const files = edited(inCrm, 'crm.txt', 'nfsd nfsserver', '$& params nfsd_args="-L 90 -G 90"');
-    await expectCommandsMatch(files, [setting('nfs.leaseTime=30')]);
+    await expectCommandsMatch({ ...files, 'nfs.conf': '[nfsd]\n' }, [setting('nfs.leaseTime=30')]);
   });
 
   for (const kind of ['address-last', 'portblock'])
