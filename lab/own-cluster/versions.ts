@@ -50,8 +50,18 @@ export function possibleDrbdVersions(configuration: Configuration): string[] {
   return [installed.startsWith('9') ? '9' : '8.4'];
 }
 
+/** The systems that ship resource-agents 4.7.0 or an older release. */
+const withOldAgents = /^(?:Ubuntu (?:1\d|2[0-2])\.|Debian\D*(?:\d|1[01])\b|(?:CentOS|Red Hat)\D*[67]\b)/;
+
+/** Returns the installed version, or else the newest that the user's system ships, if lab knows that. */
+function newestPossible(configuration: Configuration, software: Software): string | undefined {
+  const isOld =
+    software === 'resource-agents' && withOldAgents.test(versionOf(configuration, 'system') ?? '');
+  return versionOf(configuration, software) ?? (isOld ? '4.7.0' : undefined);
+}
+
 /** Returns true if the files show that the user's release of a program is older than `release`. */
 export function isOlderThan(configuration: Configuration, software: Software, release: string): boolean {
-  const installed = versionOf(configuration, software);
+  const installed = newestPossible(configuration, software);
   return installed !== undefined && installed.localeCompare(release, 'en', { numeric: true }) < 0;
 }

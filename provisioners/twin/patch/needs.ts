@@ -129,7 +129,7 @@ function scopeNeeds(configuration: Configuration, edits: readonly Edit[]): Comma
     on: 'every server',
     command: `crm_resource --show-metadata ${shellQuote(agent)} | grep 'name="nfs_server_scope"'`,
     restarts: null,
-    why: "The patch sets nfs_server_scope, which came with resource-agents 4.10. If this prints nothing, do not continue: add the output of 'dpkg -l' or 'rpm -qa' to your files, and tune again.",
+    why: "The patch sets nfs_server_scope, which came with resource-agents 4.10. If this prints nothing, do not continue: add the output of 'dpkg -l' or 'rpm -qa' to your files as packages.txt, and tune again.",
   }));
 }
 

@@ -139,6 +139,14 @@ describe('a patch, and the agents of the user', function () {
       );
     });
 
+    it('is not set on a system that ships an older agent, without a list of packages', async () => {
+      const countOn = async (system: string) => (await remediesFor(on(system, sharing))).changes.length;
+      for (const system of ['Ubuntu 22.04.5 LTS', 'Debian GNU/Linux 11 (bullseye)', 'CentOS Linux 7 (Core)'])
+        expect(await countOn(system), system).to.equal(0);
+      for (const system of ['Ubuntu 24.04 LTS', 'Debian GNU/Linux 12 (bookworm)', 'CentOS Stream 9'])
+        expect(await countOn(system), system).to.equal(1);
+    });
+
     it('does not satisfy the audit if the agent lacks it', async () => {
       const files = crm('/srv/nfs/state', '$& nfs_server_scope=nfs', sharing);
       const idsWith = async (version: string) =>
