@@ -8,10 +8,10 @@ import {
   movingWith,
   resourcesOf,
 } from '../resources.ts';
-import { isOn, optionOf, valueOf } from '../source.ts';
+import { isOn, optionOf, sourcesOf, statementsOf, valueOf } from '../source.ts';
 import { isOlderThan } from '../versions.ts';
 import { earlyAddresses, type DataService } from './early-addresses.ts';
-import { finding, type Rule } from './finding.ts';
+import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { missingConstraintSeverity } from './placement.ts';
 import { privateFolder } from './private-folder.ts';
 
@@ -52,9 +52,14 @@ export const waitsForLease: Rule = (configuration) => {
 export const stateStaysBehind: Rule = (configuration) => {
   const consequence = 'The other server does not know the clients, so they lose their locks at a failover.';
   const ganesha = resourcesOf(configuration).filter(({ type }) => /^nfs-ganesha|^ganesha-nfs/.test(type));
+  const unshared = resourcesOf(configuration, 'nfs').filter(
+    (server) => isInPlainClone(server) || !isStateShared(configuration, server),
+  );
+  const unclear = unshared.flatMap((server) => unclearState(configuration, server) ?? []);
   return [
-    ...resourcesOf(configuration, 'nfs')
-      .filter((server) => isInPlainClone(server) || !isStateShared(configuration, server))
+    ...unclear,
+    ...unshared
+      .filter((server) => unclearState(configuration, server) === undefined)
       .map((server) =>
         finding('state-stays-behind', 'warning', server.at, {
           message: isInPlainClone(server)
@@ -69,15 +74,32 @@ export const stateStaysBehind: Rule = (configuration) => {
         }),
       ),
     ...(isStateShared(configuration) ? [] : ganesha).map(({ id, at }) =>
-      finding('state-stays-behind', 'warning', at, {
-        message: `Nothing in these files puts the recovery state of NFS-Ganesha (${id}) on shared storage; lab does not read ganesha.conf.`,
-        consequence,
-        remedy: 'Keep /var/lib/nfs/ganesha on shared storage, or use a shared RecoveryBackend.',
-        isNotReproducedByTwin: true,
+      finding('not-checked', 'warning', at, {
+        message: `lab does not read ganesha.conf, so it cannot tell whether the recovery state of NFS-Ganesha (${id}) fails over.`,
+        consequence: 'If it does not, clients lose their locks at a failover.',
+        remedy:
+          'Check that /var/lib/nfs/ganesha is on shared storage, or that the RecoveryBackend is shared. Then accept this line in lab.yaml.',
       }),
     ),
   ];
 };
+
+/** Finds a unit, a script or an entry of fstab that may put the NFS state elsewhere. */
+function unclearState(configuration: Configuration, server: Resource): AuditFinding | undefined {
+  const unit = movingWith(configuration, server).find(({ type }) => /^var-lib-nfs\.mount$/.test(type));
+  const line = sourcesOf(configuration, 'fstab', 'verbatim', 'pcs')
+    .flatMap((source) => statementsOf(source))
+    .find(
+      ({ text }) => /\b(?:ln|mount|bind)\b/.test(text) && /\s["']?\/var\/lib\/nfs\/?["']?(?:\s|$)/.test(text),
+    );
+  const at = (unit ?? line)?.at;
+  if (at === undefined || isInPlainClone(server)) return undefined;
+  return finding('not-checked', 'warning', at, {
+    message: `This line mounts or links /var/lib/nfs, and lab cannot tell whether the NFS state of ${server.id} then fails over.`,
+    consequence: 'If it does not, clients lose their locks at a failover.',
+    remedy: 'Check that this folder is on the disk that fails over. Then accept this line in lab.yaml.',
+  });
+}
 
 /**
  * Finds a missing server scope. The severity is only `note`, because the clients might use a version

@@ -16,6 +16,17 @@ const proxy = { 'etc/haproxy/haproxy.cfg': 'listen mysql\n  bind *:3306\n  serve
 const unit = (name: string) => `primitive app systemd:${name} op monitor interval=20s`;
 const pacemaker = (name: string) => grove(unit(name), address, 'group all app addr', ...ipmi);
 const onDisk = grove(mountOf('/dev/sdb1'), address, 'group all fs addr', ...ipmi);
+const withNfs = (mountUnit: string): Files => ({
+  ...grove(
+    `primitive more systemd:${mountUnit} op monitor interval=20s`,
+    unit('nfs-server'),
+    mountOf('/dev/sdb1'),
+    address,
+    'group all fs more app addr',
+    ...ipmi,
+  ),
+  exports: '/srv/shop *(rw,sync)\n',
+});
 const haCf = 'node ash yew\nbcast eth0 eth1\nauto_failback off\nstonith_host * external/ipmi a b c d\n';
 const heartbeat = (resources: string): Files => ({
   'ha.cf': haCf,
@@ -88,6 +99,9 @@ const cases: Record<string, [Files, ...string[]]> = {
     'not-checked up.sh:2',
   ],
   'Patroni beside a shared disk': [{ ...onDisk, 'patroni.yml': 'scope: a\n' }, 'not-checked patroni.yml:1'],
+
+  'a unit that mounts the NFS state': [withNfs('var-lib-nfs.mount'), 'not-checked crm.txt:1'],
+  'a unit that mounts something else': [withNfs('srv-other.mount'), 'state-stays-behind crm.txt:2'],
 
   // No such signs.
   'a balancer of databases': [{ ...pair(checked('/usr/bin/nc -z localhost 3306')), ...proxy }],
