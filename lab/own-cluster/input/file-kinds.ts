@@ -57,6 +57,9 @@ const kindsByContent: readonly (readonly [RegExp, Kind])[] = [
   [/^[ \t]*(?:common|resource[ \t]+\S+?)\s*\{|\busage-count\s+\w+\s*;/m, 'drbd'],
   [/^[ \t]*(?:deadtime|auto_failback|initdead|bcast|ucast)[ \t]+\S/im, 'ha.cf'],
   [/^(?:[\w.-]+|\{\{.*?\}\})[ \t].*\b(?:drbddisk|IPaddr2?|Filesystem)::/m, 'haresources'],
+  // The output of dpkg -l, and of rpm -qa.
+  [/^ii +(?:pacemaker|corosync|resource-agents)\S* +\d/m, 'versions'],
+  [/^(?:pacemaker|corosync|resource-agents)-\d\S*\.(?:x86_64|aarch64|ppc64le|s390x|noarch)\r?$/m, 'versions'],
 ];
 
 /**

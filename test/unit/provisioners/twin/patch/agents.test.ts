@@ -139,6 +139,14 @@ describe('a patch, and the agents of the user', function () {
       );
     });
 
+    it('follows a list of packages under any name, but not a sentence about one', async () => {
+      const countWith = async (text: string) =>
+        (await remediesFor({ ...sharing, 'list.txt': text })).changes.length;
+      expect(await countWith('ii  resource-agents-base 1:4.7.0-1ubuntu7 all agents\n')).to.equal(0);
+      expect(await countWith('resource-agents-4.1.1-61.el7.x86_64\n')).to.equal(0);
+      expect(await countWith('resource-agents-4.1.1 was too old\n')).to.equal(1);
+    });
+
     it('is not set on a system that ships an older agent, without a list of packages', async () => {
       const countOn = async (system: string) => (await remediesFor(on(system, sharing))).changes.length;
       for (const system of ['Ubuntu 22.04.5 LTS', 'Debian GNU/Linux 11 (bullseye)', 'CentOS Linux 7 (Core)'])
