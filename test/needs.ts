@@ -50,6 +50,7 @@ export const wineNeeds = needs({
 /** For test:drills. Only PostgreSQL is used by a test that is not long. */
 const namespaceNeeds = { ip: 'iproute2', unshare: 'util-linux' };
 export const postgresNeeds = needs({ ...namespaceNeeds, pg_ctlcluster: 'postgresql' });
+export const pgbouncerNeeds = [...postgresNeeds, ...needs({ pgbouncer: 'pgbouncer' })];
 export const patroniNeeds = [
   ...postgresNeeds,
   ...needs({

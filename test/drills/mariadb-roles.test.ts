@@ -55,6 +55,7 @@ describe('a drill of MariaDB with a writable replica [long]', () => {
         await untilCaughtUp(network, 2, 1);
         await sh('sleep 2');
         expect(await sh(sqlOn(1, 'SELECT @@gtid_binlog_pos'))).to.equal(position);
+        expect(await hasOwnChanges(network, 2)).to.equal(false);
         await sh(`${sqlOn(2, promotion)}; ${sqlOn(1, 'START SLAVE')}`);
         await untilSaid('local works again');
       });

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { postgresNeeds } from '../needs.ts';
+import { pgbouncerNeeds, postgresNeeds } from '../needs.ts';
 import { changesOf, drill, leftoversOf, problemsOf, refusal } from './drill.ts';
 import { floatingAddress, inNetwork, ipv4Of, moveAddressTo, writeFile } from './network.ts';
 import {
@@ -111,7 +111,7 @@ describe('the servers in a drill of PostgreSQL [long]', () => {
 
 describe('a drill through PgBouncer [long]', () => {
   it('holds few connections while that is paused, and sees the switchover behind it', () =>
-    inNetwork(3, postgresNeeds, async (network) => {
+    inNetwork(3, pgbouncerNeeds, async (network) => {
       const { sh, on, until } = network;
       await startPrimary(network);
       await startStandby(network);
