@@ -1,10 +1,10 @@
 import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
+import { readPackagedFile } from '../../lab/util/programs/guest-program.ts';
 import { h, raw, type Html } from '../shared/html.ts';
 import * as facts from './html/facts.ts';
 import { changeSection } from './html/changes.ts';
 import { latencySection } from './html/latency.ts';
-import { script } from './html/script.ts';
 import { stallSections, storySection } from './html/stalls.ts';
 import {
   brokenDetail,
@@ -23,6 +23,7 @@ import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** Renders a run as a self-contained page. Everything but the filters works without JavaScript. */
 export function renderHtml(record: RunRecord): string {
+  const script = readPackagedFile(new URL('html/page-script.js', import.meta.url));
   const body = h`${header(record)}
 <main>
 ${measurementSection(record)}${storySection(record)}${latencySection(record)}

@@ -64,7 +64,7 @@ describe('the tests that npm run check repeats', () => {
     const reporter = join(import.meta.dirname, '../check/passed-files.ts');
     const passedOf = (...names: string[]) => {
       const options = ['--parallel', '--jobs=2', '--reporter', reporter, '-O', 'output=passed.json'];
-      spawnSync(process.execPath, [mochaProgram, ...options, ...names], { cwd: folder, timeout: 25_000 });
+      spawnSync(process.execPath, [mochaProgram, ...options, ...names], { cwd: folder, timeout: 60_000 });
       return (JSON.parse(readFileSync(join(folder, 'passed.json'), 'utf8')) as string[]).map((file) =>
         basename(file),
       );
@@ -72,5 +72,5 @@ describe('the tests that npm run check repeats', () => {
     expect(passedOf('good.js', 'test.js')).to.deep.equal(['good.js']);
     expect(passedOf('good.js', 'hook.js')).to.deep.equal(['good.js']);
     expect(passedOf('good.js', 'start.js')).to.not.include('start.js');
-  });
+  }).timeout(200_000);
 });

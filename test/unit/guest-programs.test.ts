@@ -3,9 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
+import { stacks } from '../../lab/cli/registry.ts';
 import { findProgram } from '../../lab/machines/host/programs.ts';
 import { clientProgram, clientPrograms } from '../../lab/run/writers/client-program.ts';
 import { agentFiles, agentProgram } from '../../lab/real-cluster/clients/keeper.ts';
+import { planOf } from './stack/plans/plan-of.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const writers = join(root, 'lab', 'run', 'writers');
@@ -35,9 +37,11 @@ function findings(input: string, command: string, ...options: string[]): string 
 
 const perlFindings = (text: string): string =>
   findings(text, 'perl', '-c').replace(/^status 0: - syntax OK\n$/, '');
-function shellFindings(text: string): string {
+function shellFindings(text: string, ...options: string[]): string {
   const shell = text.startsWith('# shellcheck shell=bash\n') ? 'bash' : 'sh';
-  return hasShellcheck ? findings(text, 'shellcheck', `--shell=${shell}`, '-') : findings(text, shell, '-n');
+  return hasShellcheck
+    ? findings(text, 'shellcheck', `--shell=${shell}`, ...options, '-')
+    : findings(text, shell, '-n');
 }
 
 describe('the programs of the guests', () => {
@@ -74,10 +78,24 @@ describe('the programs of the guests', () => {
       expect(shellFindings(readFileSync(file, 'utf8'))).to.equal('');
     });
 
+  // A period edition repeats its article, with the article's mistakes. Plans split variables into words on purpose.
+  for (const stack of stacks)
+    it(`have no warning in the commands of ${stack.name}`, () => {
+      const steps = planOf('current', {}, stack).sections.flatMap((section) => section.steps);
+      const scripts = steps.flatMap((step) => {
+        if (step.kind === 'run') return step.commands.join('\n');
+        return step.kind === 'wait' ? step.until : [];
+      });
+      expect(scripts).to.have.length.above(10);
+      const text = ['set -e', ...scripts.map((script) => `(\n${script}\n)`)].join('\n');
+      expect(shellFindings(text, '--severity=warning')).to.equal('');
+    });
+
   it('would not pass with a mistake', () => {
     expect(perlFindings('use strict;\n$undeclared = 1;\n')).to.include('Global symbol "$undeclared"');
     expect(perlFindings('use warnings;\nmy $twice; my $twice;\n')).to.include('"my" variable $twice masks');
     expect(shellFindings('#!/bin/sh\nif true; then\n')).to.not.equal('');
+    if (hasShellcheck) expect(shellFindings('cp a{,.orig}\n', '--severity=warning')).to.include('SC3009');
     if (hasShellcheck) expect(shellFindings('#!/bin/sh\nrm -r $1\n')).to.include('SC2086');
   });
 });

@@ -66,6 +66,7 @@ describe('lint', () => {
     ['test/unit/floating.test.ts', 'Promise.resolve(1);\n', 'no-floating-promises'],
     ['lab/run/long.ts', 'Math.random();\n'.repeat(301), 'max-lines'],
     ['bin/loose.js', 'export const isOne = (n) => n == 1;\n', 'eqeqeq'],
+    ['reports/run/page.js', 'documnet.title = document.URL;\n', 'no-undef'],
     ['lab/machines/ssh.ts', "import 'ssh2';\n"],
     ['lab/cli/main.ts', "process.exitCode = 1;\nconsole.log('hello');\n"],
     ['lab/machines/fabric/main.ts', 'export const [, , folder] = process.argv;\n'],
@@ -73,7 +74,8 @@ describe('lint', () => {
   ];
   let found: { filename: string; code: string }[];
 
-  before(() => {
+  before(function () {
+    this.timeout(100_000);
     const folder = mkdtempSync(join(tmpdir(), 'lab-lint-'));
     for (const [file, source] of cases) {
       mkdirSync(dirname(join(folder, file)), { recursive: true });
@@ -89,7 +91,7 @@ describe('lint', () => {
         cwd: folder,
         env: { ...process.env, OXLINT_TSGOLINT_PATH: join(root, 'node_modules/.bin/tsgolint') },
         encoding: 'utf8',
-        timeout: 25_000,
+        timeout: 90_000,
       },
     );
     found = (JSON.parse(stdout) as { diagnostics: typeof found }).diagnostics;

@@ -1,9 +1,6 @@
-/**
- * The script of the page. It filters the events, shows the chart's values at the pointer, and collapses all
- * <details> except while printing. The page is complete without it. To rule out injection, it embeds no text
- * of a record, and writes only to `textContent`.
- */
-export const script = `
+// The script of the page. It filters the events, shows the chart's values at the pointer, and collapses all
+// details except while printing. The page is complete without it. To rule out injection, it embeds no text
+// of a record, and writes only to `textContent`.
 (() => {
   const folds = [...document.querySelectorAll('details')];
   for (const fold of folds) fold.open = false;
@@ -33,7 +30,8 @@ export const script = `
         row.hidden = !fits;
         if (fits) shown += 1;
       }
-      controls.shown.textContent = shown === rows.length ? rows.length + ' events' : shown + ' of ' + rows.length + ' events';
+      controls.shown.textContent =
+        shown === rows.length ? rows.length + ' events' : shown + ' of ' + rows.length + ' events';
     };
     form.hidden = false;
     form.addEventListener('input', filter);
@@ -48,9 +46,11 @@ export const script = `
     const cursor = chart.querySelector('.cursor');
     const readout = document.getElementById('readout');
     const plots = [...chart.querySelectorAll('.plot')];
-    const minutesAndSeconds = (tenths) => Math.floor(tenths / 600) + ':' + ((tenths % 600) / 10).toFixed(1).padStart(4, '0');
+    const minutesAndSeconds = (tenths) =>
+      Math.floor(tenths / 600) + ':' + ((tenths % 600) / 10).toFixed(1).padStart(4, '0');
     const timeText = (ms) => minutesAndSeconds(Math.round(ms / 100));
-    const latencyText = (ms) => (ms >= 1000 ? (ms / 1000).toFixed(ms < 99950 ? 1 : 0) + ' s' : ms.toFixed(ms < 10 ? 1 : 0) + ' ms');
+    const latencyText = (ms) =>
+      ms >= 1000 ? (ms / 1000).toFixed(ms < 99950 ? 1 : 0) + ' s' : ms.toFixed(ms < 10 ? 1 : 0) + ' ms';
     const nearestIndex = (sorted, value) => {
       let low = 0;
       let high = sorted.length - 1;
@@ -59,7 +59,9 @@ export const script = `
         if (sorted[middle] < value) low = middle;
         else high = middle;
       }
-      return Math.abs((sorted[low] ?? Infinity) - value) <= Math.abs((sorted[high] ?? Infinity) - value) ? low : high;
+      return Math.abs((sorted[low] ?? Infinity) - value) <= Math.abs((sorted[high] ?? Infinity) - value)
+        ? low
+        : high;
     };
     let atMs = 0;
     const show = (ms) => {
@@ -68,11 +70,21 @@ export const script = `
       cursor.style.left = plot.left - chart.getBoundingClientRect().left + (atMs / endMs) * plot.width + 'px';
       cursor.hidden = false;
       readout.hidden = false;
-      readout.textContent = timeText(atMs) + clients.map((client) => {
-        const i = nearestIndex(client.dueMs, atMs);
-        if (client.dueMs.length === 0) return '';
-        return ' · ' + client.client + ' ' + (client.error[i] ? client.error[i] + ' after ' : '') + latencyText(client.latencyMs[i]);
-      }).join('');
+      readout.textContent =
+        timeText(atMs) +
+        clients
+          .map((client) => {
+            const i = nearestIndex(client.dueMs, atMs);
+            if (client.dueMs.length === 0) return '';
+            return (
+              ' · ' +
+              client.client +
+              ' ' +
+              (client.error[i] ? client.error[i] + ' after ' : '') +
+              latencyText(client.latencyMs[i])
+            );
+          })
+          .join('');
     };
     readout.hidden = false;
     readout.textContent = 'Point at the chart, or focus it and use the arrow keys, to see individual writes.';
@@ -81,7 +93,8 @@ export const script = `
     chart.setAttribute('aria-label', 'Latency over time; use the arrow keys to move the cursor');
     chart.addEventListener('pointermove', (event) => {
       const plot = plots[0].getBoundingClientRect();
-      if (event.clientX >= plot.left && event.clientX <= plot.right) show(((event.clientX - plot.left) / plot.width) * endMs);
+      if (event.clientX >= plot.left && event.clientX <= plot.right)
+        show(((event.clientX - plot.left) / plot.width) * endMs);
     });
     chart.addEventListener('keydown', (event) => {
       const step = (event.shiftKey ? 50 : 5) * (endMs / 1000);
@@ -92,4 +105,3 @@ export const script = `
     });
   }
 })();
-`;
