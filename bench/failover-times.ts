@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { mean } from 'simple-statistics';
 import { recordsOf } from './advice/run-series.ts';
 import { measures, type SmallRecord } from './advice/series.ts';
 import type { BenchRow } from './row.ts';
+import { formatted } from '../test/formatted.ts';
 
 const page = join(import.meta.dirname, '../docs/results.md');
 const sarge = 'heartbeat-sarge';
@@ -55,6 +55,6 @@ export async function benchFailoverTimes(): Promise<BenchRow[]> {
     /(?:^\|.*\n)+/m,
     lines.map((line) => `| ${line} |\n`).join(''),
   );
-  writeFileSync(page, await format(text, { ...(await resolveConfig(page)), parser: 'markdown' }));
+  writeFileSync(page, await formatted(page, text));
   return [{ what: 'docs/results.md', measured: `${rows.length} rows`, goal: '', ratio: '' }];
 }

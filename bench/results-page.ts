@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { scenarios, stacks } from '../lab/cli/registry.ts';
 import { outdated, resultsTable, type Results } from './results-tables.ts';
+import { formatted } from '../test/formatted.ts';
 
 export const seed = 7;
 export const builtIn = stacks.map(({ name }) => name);
@@ -43,5 +43,5 @@ export async function writeResults(page: string, results: Results): Promise<void
     'The next table covers the [examples](own-clusters.md#examples). For `two-services`, it has the longer stall of the two.',
     examplesTable,
   ].join('\n\n');
-  writeFileSync(page, await format(text, { ...(await resolveConfig(page)), parser: 'markdown' }));
+  writeFileSync(page, await formatted(page, text));
 }

@@ -11,7 +11,7 @@ export const sourceFiles = (patterns: string[]): string[] =>
 export type ImportGraph = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Returns the static imports and re-exports of relative paths in a source file that Prettier has formatted.
+ * Returns the static imports and re-exports of relative paths in a source file that is formatted.
  */
 export function importsIn(source: string): { path: string; isTypeOnly: boolean }[] {
   const statements = source.matchAll(/^(?:import|export) (type )?(?:[^;'=]*? from )?'(\.[^']+)';/gm);

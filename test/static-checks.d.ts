@@ -1,4 +1,4 @@
 export function staticChecks(
   folder: string,
-  options: { cached: boolean; print?: (text: string) => void },
+  print?: (text: string) => void,
 ): Promise<{ passed: number; failed: number }>;

@@ -3,26 +3,19 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 
 /** The programs are named by their files, because on Windows node_modules/.bin has only scripts for shells. */
-const commandsOf = (cached) => ({
+const commands = {
   types: ['typescript/bin/tsc'],
   lint: ['oxlint/bin/oxlint'],
-  format: [
-    'prettier/bin/prettier.cjs',
-    '--check',
-    '--log-level',
-    'warn',
-    ...(cached ? ['--cache'] : []),
-    '.',
-  ],
-});
+  format: ['oxfmt/bin/oxfmt', '--check'],
+};
 
 /**
  * Runs all checks side by side, and prints the output of each when it ends.
  * @returns how many passed and failed
  */
-export async function staticChecks(folder, { cached, print = (text) => process.stdout.write(text) }) {
+export async function staticChecks(folder, print = (text) => process.stdout.write(text)) {
   const statuses = await Promise.all(
-    Object.entries(commandsOf(cached)).map(([title, command]) => check(folder, title, command, print)),
+    Object.entries(commands).map(([title, command]) => check(folder, title, command, print)),
   );
   const failed = statuses.filter((status) => status !== 0).length;
   return { passed: statuses.length - failed, failed };

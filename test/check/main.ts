@@ -62,7 +62,7 @@ const { values } = parseArgs({ options: { all: { type: 'boolean', default: false
 const output: string[] = [];
 const [testsAreOk, checks] = await Promise.all([
   runAffectedTests(values.all),
-  staticChecks(root, { cached: true, print: (text) => output.push(text) }),
+  staticChecks(root, (text) => output.push(text)),
 ]);
 process.stdout.write(output.join(''));
 process.exitCode = testsAreOk && checks.failed === 0 ? 0 : 1;

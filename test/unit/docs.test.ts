@@ -2,7 +2,6 @@ import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import { format, resolveConfig } from 'prettier';
 import { labJsonSchema } from '../../lab/cli/labs/config.ts';
 import { knownCommands } from '../../lab/cli/load-commands.ts';
 import { configFile, logFile, pidFile } from '../../lab/machines/fabric/config.ts';
@@ -11,6 +10,7 @@ import { nightlyJsonSchema } from '../../lab/campaigns/nightly/config.ts';
 import { fabricSockets, machineSockets, nicSocket, nodeFiles } from '../../lab/providers/qemu/paths.ts';
 import { messageOf } from '../../lab/util/errors.ts';
 import { accepted } from './cli/accepted.ts';
+import { formatted } from '../formatted.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const pages = [
@@ -150,7 +150,7 @@ describe('the documentation', () => {
   for (const [name, schema] of Object.entries(schemas))
     it(`has the current schema for editors in docs/${name} (LAB_UPDATE_GOLDEN=1 writes it)`, async () => {
       const file = join(root, 'docs', name);
-      const text = await format(JSON.stringify(schema()), { ...(await resolveConfig(file)), parser: 'json' });
+      const text = await formatted(file, JSON.stringify(schema()));
       if (process.env['LAB_UPDATE_GOLDEN'] === '1') writeFileSync(file, text);
       expect(read(join('docs', name))).to.equal(text);
       expect(schema()).to.have.property('additionalProperties', false);

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { expect } from 'chai';
-import { format, resolveConfig } from 'prettier';
+import { formatted } from '../formatted.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -17,10 +17,7 @@ export async function expectGeneratedPage(
 ): Promise<string> {
   const page = join(root, 'docs', name);
   const note = `This page is generated from the program. To write it again, run \`LAB_UPDATE_GOLDEN=1 npx mocha ${relative(root, test).replaceAll('\\', '/')}\`.`;
-  const text = await format([`# ${title}`, note, ...parts].join('\n\n'), {
-    ...(await resolveConfig(page)),
-    parser: 'markdown',
-  });
+  const text = await formatted(page, [`# ${title}`, note, ...parts].join('\n\n'));
   if (process.env['LAB_UPDATE_GOLDEN'] === '1') await writeFile(page, text);
   expect(await readFile(page, 'utf8')).to.equal(text);
   return text;
