@@ -25,7 +25,8 @@ export interface Findings {
   kvm: KvmDevice;
   /** The accelerator with which a test kernel booted, or why no test was possible. */
   accelerator:
-    { name: 'kvm' | 'tcg'; threads: 'multi' | 'single'; why: string } | { name: null; why: string };
+    | { name: 'kvm' | 'tcg'; threads: 'multi' | 'single'; why: string }
+    | { name: null; why: string };
   /** Why virtual time is not possible; undefined if it is. */
   virtualTimeRefusal: string | undefined;
   /** True if virtual time works, but cannot delay disk flushes. */

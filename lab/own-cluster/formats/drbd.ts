@@ -196,8 +196,10 @@ async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<
 function requestFor(lines: readonly Line[]): { text: string; host: string } {
   const original = lines.map(({ text }) => text).join('\n');
   const host =
-    (/(?:^|[\s;{}])on\s+"?([^\s"{;]+)[^{;]*\{/.exec(original) ??
-      /become-primary-on\s+"?([^\s";]+)/.exec(original))?.[1] ?? 'one';
+    (
+      /(?:^|[\s;{}])on\s+"?([^\s"{;]+)[^{;]*\{/.exec(original) ??
+      /become-primary-on\s+"?([^\s";]+)/.exec(original)
+    )?.[1] ?? 'one';
   const global = /(?<![\w-])global\s*\{/;
   const text = global.test(original)
     ? original.replace(global, '$& disable-ip-verification;')

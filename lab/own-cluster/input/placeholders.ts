@@ -57,9 +57,11 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
     const isCommand = (quoted: string): boolean => quoted.includes(' ') && source.lines === undefined;
     const plain =
       kind === 'cib' ? '' : code.replace(/"[^"]*"/g, (quoted) => (isCommand(quoted) ? '' : quoted));
-    return (templateMarker.exec(code) ??
+    return (
+      templateMarker.exec(code) ??
       inBrackets.exec(plain) ??
-      (kind === 'pcs' || kind === 'keepalived' ? null : variable.exec(plain)))?.[0];
+      (kind === 'pcs' || kind === 'keepalived' ? null : variable.exec(plain))
+    )?.[0];
   };
   const filledIn = ({ text: written, at }: Line): string => {
     // In a pcs script, skip all lines except pcs commands, variable assignments and indented (continuation)

@@ -63,6 +63,12 @@ export type LogLabel =
  * it is about another service, or repeats a failure from before the run.
  */
 type OwnLabel =
-  'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow' | 'as-found' | 'unrelated';
+  | 'rest'
+  | 'step-skipped'
+  | 'event-missed'
+  | 'ended-by-cluster'
+  | 'only-slow'
+  | 'as-found'
+  | 'unrelated';
 /** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
 export type EventLabel = LogLabel | OwnLabel;

@@ -97,8 +97,7 @@ const changesToNode: Partial<Record<string, Change>> = {
     else if (effects.power === 'off' || effects.power === 'reset') goDown(server);
   },
   'node-lost': (server, { source }) => {
-    if (source === 'console')
-      losePower(server, 'down'); // Its console shows that it has crashed or halted itself.
+    if (source === 'console') losePower(server, 'down'); // Its console shows that it has crashed or halted itself.
     else if (server.power === 'up' && hasFault(server)) goDown(server);
   },
   // `node-lost` can have a time just before the fault, and the handler above then ignores it. In that case,

@@ -136,21 +136,16 @@ function withoutLiterals(text: string, secretNames: Set<string>): string {
 
 /** Replaces the secrets of the formats that have a syntax of their own. */
 function withoutSecretStatements(text: string): string {
-  return (
-    text
-      .replace(
-        /(shared-secret\s*)(?:"(?:[^"\\\n]|\\.){0,500}"|[^\s;]{1,500})(?=\s*;)/g,
-        `$1"${secretStandIn}"`,
-      )
-      .replace(/<nvpair\b(?:"[^"]*"|'[^']*'|[^<>"']){0,2000}>/g, withoutSecretValue)
-      .replace(/(?<=-BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^]*?(?=-----(?:END|BEGIN))/g, (key) =>
-        key.replace(/.+/g, secretStandIn),
-      )
-      .replace(/^[ \t]*key[ \t]*:.*/gm, `# key: ${secretStandIn}`)
-      .replace(/^([ \t#]*(?:incoming|outgoing)user[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
-      // The arguments of heartbeat's fence devices are positional, so any of them could be a password.
-      .replace(/^([ \t#]*stonith_host[ \t]+\S+[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
-  );
+  return text
+    .replace(/(shared-secret\s*)(?:"(?:[^"\\\n]|\\.){0,500}"|[^\s;]{1,500})(?=\s*;)/g, `$1"${secretStandIn}"`)
+    .replace(/<nvpair\b(?:"[^"]*"|'[^']*'|[^<>"']){0,2000}>/g, withoutSecretValue)
+    .replace(/(?<=-BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^]*?(?=-----(?:END|BEGIN))/g, (key) =>
+      key.replace(/.+/g, secretStandIn),
+    )
+    .replace(/^[ \t]*key[ \t]*:.*/gm, `# key: ${secretStandIn}`)
+    .replace(/^([ \t#]*(?:incoming|outgoing)user[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
+    // The arguments of heartbeat's fence devices are positional, so any of them could be a password.
+    .replace(/^([ \t#]*stonith_host[ \t]+\S+[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`);
 }
 
 function withoutSecretValue(pair: string): string {

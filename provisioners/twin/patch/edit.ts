@@ -79,7 +79,14 @@ export interface HaresourcesEdit {
 export type OutsideEdit = { kind: 'outside' } & Pair;
 
 export type Edit =
-  CibEdit | CorosyncEdit | DrbdEdit | KeepalivedEdit | HaCfEdit | HaresourcesEdit | NfsEdit | OutsideEdit;
+  | CibEdit
+  | CorosyncEdit
+  | DrbdEdit
+  | KeepalivedEdit
+  | HaCfEdit
+  | HaresourcesEdit
+  | NfsEdit
+  | OutsideEdit;
 
 const otherKinds = ['corosync', 'drbd', 'keepalived', 'ha.cf', 'haresources', 'nfs.conf', 'outside'];
 

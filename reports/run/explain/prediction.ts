@@ -8,7 +8,12 @@ import { shortSeconds } from '../../../lab/results/figures.ts';
  * is the expected range.
  */
 export type Standing =
-  'not predicted' | 'below the floor' | 'below the band' | 'within the band' | 'above the band' | 'open';
+  | 'not predicted'
+  | 'below the floor'
+  | 'below the band'
+  | 'within the band'
+  | 'above the band'
+  | 'open';
 
 /**
  * Compares a stall with its prediction. A stall that has not ended is `open`, unless it is already above the

@@ -99,7 +99,8 @@ interface Listeners {
 export function openGate(node: string, socket: Duplex, { onReport, onSolo, onEnd }: Listeners): Gate {
   let partial: Buffer = Buffer.alloc(0);
   let pending:
-    { number: number; resolve: (report: Report) => void; reject: (error: Error) => void } | undefined;
+    | { number: number; resolve: (report: Report) => void; reject: (error: Error) => void }
+    | undefined;
   let isServing = false;
   let lastNumber = 0;
   let ended: Error | undefined;

@@ -5,7 +5,13 @@ import type { Instance, Keepalived } from '../../formats/keepalived.ts';
 import { optionOf, valueOf, type Option, type Place } from '../../source.ts';
 
 export type IgnoredBecause =
-  'undefined' | 'defined-later' | 'untracked' | 'only-on-peer' | 'sync-group' | 'owner' | 'no-program';
+  | 'undefined'
+  | 'defined-later'
+  | 'untracked'
+  | 'only-on-peer'
+  | 'sync-group'
+  | 'owner'
+  | 'no-program';
 
 export interface Tracked {
   kind: 'check' | 'process' | 'interface';
