@@ -22,8 +22,7 @@ export const shortPause = usualScenario({
   name: 'short-pause',
   title: 'The active server pauses for a moment, as in a live migration or a snapshot',
   question: 'Does the cluster ride out a pause of pause.seconds, without a takeover or fencing?',
-  // The cluster may fence the server, which must then be booted.
-  needs: ['power'],
+  needs: pause().needs,
 
   async run(stage, server) {
     const seconds = stage.settings['pause.seconds'];

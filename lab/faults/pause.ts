@@ -36,7 +36,7 @@ function dropFrames(topology: Topology, node: string): string {
  * With `ttlMs`, the node itself ends the pause, however long a command takes to reach it.
  */
 export function pause(limits?: FaultTimeLimits): Fault {
-  return guestFault(
+  const fault = guestFault(
     {
       name: 'pause',
       title: 'pause',
@@ -60,4 +60,6 @@ export function pause(limits?: FaultTimeLimits): Fault {
     },
     limits,
   );
+  // A pause can get the node fenced, and healing then boots it.
+  return { ...fault, needs: ['power'] };
 }
