@@ -163,6 +163,7 @@ export function softwareOfFile(path: string, text: string): Software | undefined
 /** The programs of the system, the network and monitoring, which keep no data of clients. */
 const systemPrograms = new RegExp(
   `^(?:${`sshd? crond? chronyd? ntpd? r?syslog(?:d|-ng)? logrotate sysctl modprobe security pam selinux audit cloud ucf systemd.* sysconfig default dpkg apt rpm dhcp dhclient
+  udev modules-load depmod dracut.* tmpfiles sysusers sudoers profile ld\\.so.* init dbus-1 grub yum.* dnf zypp apparmor lvm
   networkmanager network(?:ing)? netplan firewalld iptables nftables ufw fail2ban letsencrypt certbot acme.* dehydrated ssl pki
   keepalived conntrackd ha\\.d heartbeat corosync pacemaker pcsd ldirectord ipvsadm pen openvpn strongswan ipsec wireguard
   wg-quick stunnel4? radvd bird6? frr bgpd snmpd? monit zabbix.* nagios.* nrpe collectd telegraf filebeat .*[-_]exporter

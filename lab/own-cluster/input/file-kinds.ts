@@ -37,7 +37,7 @@ const kindsByPath = [
  * Matches the files that are copied to the twin: the user's own agents, handlers and units, and the
  * configuration of tgt.
  */
-const verbatimPath =
+export const verbatimPath =
   /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt|keepalived))\/|\/etc\/systemd\/system\/(?:[^/]+\.service|nfs-server\.service\.d\/[^/]+\.conf)$/;
 
 const kindsByContent: readonly (readonly [RegExp, Kind])[] = [

@@ -13,7 +13,14 @@ import { readScript } from '../shell/read-script.ts';
 import { partsOf, type Part } from '../shell/written-files.ts';
 import { firstLineOf, statementsOf, type Line, type Place } from '../source.ts';
 import { isTaskFile } from './ansible.ts';
-import { isLog, isNeverConfiguration, isNotesFile, kindByPath, pathToMatch } from './file-kinds.ts';
+import {
+  isLog,
+  isNeverConfiguration,
+  isNotesFile,
+  kindByPath,
+  pathToMatch,
+  verbatimPath,
+} from './file-kinds.ts';
 import { looksLikeScript } from './script-gaps.ts';
 
 /** It holds only names and places, because the files may have secrets. */
@@ -39,6 +46,7 @@ const replicationSetting =
   /^[ \t"-]*(?:[\w.-]*(?:replica|repl_?set|syncrepl|wsrep_)[\w.-]*|primary_conninfo|slaveof|server[-_]id)"?(?:[ \t]*[=:]|[ \t]+\S)/im;
 const dataFolderSetting =
   /^[ \t"-]*[\w.-]*(?:data|db|database|storage)[._-]?(?:dir|directory|directories|path|folder|file)"?[ \t]*[=: ][ \t]*\S/i;
+const databaseFile = /\w\.(?:db|sqlite3?)(?![\w.-])/;
 const listenSetting = /^[ \t"-]*[\w.-]*(?:listen|bind|(?<![a-z])port)[\w.-]*"?(?:[ \t]*[=:]|[ \t]+\S)/i;
 /** Matches the top of a folder in which programs usually keep data. */
 const dataFolder =
@@ -101,14 +109,21 @@ function ofOtherSettings(file: string, text: string): Sighting[] {
   const owner = parts[parts.lastIndexOf('etc') + 1] ?? '';
   const isOfSystem = kindByPath(file) !== undefined || /^(?:passwd|services|mtab)$/.test(basename(path));
   if (isOfSystem || [owner, basename(path)].some(isHarmless) || text.includes('\0')) return [];
-  return statementsOf({ file, text }).flatMap((line): Sighting[] => {
+  const statements = statementsOf({ file, text });
+  const signs = statements.flatMap((line): Sighting[] => {
     const sign = (name: string) => [sighting({ name, role: 'unknown' }, line.at)];
     const start = line.text.slice(0, 200);
     if (replicationSetting.test(start)) return sign('sets up replication');
-    if (dataFolderSetting.test(start)) return sign('says where a program keeps data');
+    if (dataFolderSetting.test(start) || databaseFile.test(start))
+      return sign('says where a program keeps data');
     if (owner !== '' && listenSetting.test(start)) return sign('configures a server that lab does not know');
     return ofDataFolder(line);
   });
+  // A program with a folder of its own in /etc may keep data, even if no setting shows that.
+  const hasOwnFolder = owner !== '' && owner !== basename(path) && !verbatimPath.test(path);
+  const [first] = statements;
+  if (signs.length > 0 || !hasOwnFolder || first === undefined) return signs;
+  return [sighting({ name: 'configures a program that lab does not know', role: 'unknown' }, first.at)];
 }
 
 function ofDataFolder({ text, at }: Line): Sighting[] {

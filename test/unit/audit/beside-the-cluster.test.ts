@@ -67,6 +67,14 @@ const cases: Record<string, [Files, ...string[]]> = {
     { ...balancers, 'etc/firebird/firebird.conf': 'RemoteBindAddress = 0.0.0.0\n' },
     'not-checked etc/firebird/firebird.conf:1',
   ],
+  'an unknown program, whatever its settings are': [
+    { ...balancers, 'etc/forge/app.ini': '[repository]\nROOT = /home/git/repos\n' },
+    'not-checked etc/forge/app.ini:1',
+  ],
+  'a setting that names the file of a database': [
+    { ...balancers, 'app.ini': '[store]\nPATH = /home/git/forge.db\n' },
+    'not-checked app.ini:2',
+  ],
   'tar in a crontab': [
     { ...heartbeat('apache2'), 'etc/cron.d/up': '* * * * * root tar cf - up | ssh yew tar xf -\n' },
     'not-checked etc/cron.d/up:1',
@@ -111,6 +119,8 @@ const cases: Record<string, [Files, ...string[]]> = {
       'push.sh': script('CONF=/etc/haproxy', 'rsync -a $CONF/ yew:$CONF/', 'scp site.pem yew:/etc/ssl/'),
       'install.sh': script('apt-get install rsync postgresql-client', 'firewall-cmd --add-service=mysql'),
       'etc/sysctl.conf': 'net.ipv4.ip_nonlocal_bind = 1\n',
+      'etc/udev/rules.d/70-net.rules': 'SUBSYSTEM=="net", NAME="eth0"\n',
+      'etc/modules-load.d/ipvs.conf': 'ip_vs\n',
       'etc/ssh/sshd_config': 'Port 22\n',
     },
   ],
