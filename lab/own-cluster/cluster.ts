@@ -1,11 +1,11 @@
-import type { Cib, Parent } from './formats/cib.ts';
-import type { Corosync } from './formats/corosync.ts';
-import type { Drbd } from './formats/drbd.ts';
-import type { ResourceLine } from './formats/heartbeat.ts';
-import type { Export } from './formats/nfs.ts';
+import type { Cib, Parent } from './formats/cib/read.ts';
+import type { Corosync } from './formats/corosync/read.ts';
+import type { Drbd } from './formats/drbd/read.ts';
+import type { ResourceLine } from './formats/heartbeat/read.ts';
+import type { Export } from './formats/nfs/read.ts';
 import type { Collected } from './input/collect.ts';
 import type { Line, Option, Place, Source, UnreadableError } from './source.ts';
-import type { Keepalived } from './formats/keepalived.ts';
+import type { Keepalived } from './formats/keepalived/read.ts';
 
 /** A user's cluster, as far as the files describe it. Every value records its file and line. */
 export interface OwnCluster {

@@ -1,6 +1,6 @@
 import type { Configuration, Resource } from './cluster.ts';
-import { propertyOf } from './formats/cib-pairs.ts';
-import { sectionsOf } from './formats/corosync.ts';
+import { propertyOf } from './formats/cib/pairs.ts';
+import { sectionsOf } from './formats/corosync/read.ts';
 import { corosyncOf } from './nodes.ts';
 import { locationsOf, metaOf, resourcesOf } from './resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';

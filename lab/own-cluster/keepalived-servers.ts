@@ -1,8 +1,8 @@
 // Recognises keepalived files that belong to different servers of one cluster, whatever they are called.
 import { isIP } from 'node:net';
 import { basename } from 'node:path/posix';
-import { blocksOf, entriesOf, sectionsOf, subjectOf } from './formats/keepalived-blocks.ts';
-import { ensureWithinLimits } from './formats/keepalived-limits.ts';
+import { blocksOf, entriesOf, sectionsOf, subjectOf } from './formats/keepalived/blocks.ts';
+import { ensureWithinLimits } from './formats/keepalived/limits.ts';
 import { hasPlaceholder } from './input/placeholders.ts';
 import { UnreadableError, linesOf, sourcesOf, valueOf, type Option, type Source } from './source.ts';
 

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import type { Configuration, OwnCluster } from './cluster.ts';
-import { sectionsOf } from './formats/corosync.ts';
-import type { Host } from './formats/drbd.ts';
-import { wordsOf } from './formats/heartbeat.ts';
+import { sectionsOf } from './formats/corosync/read.ts';
+import type { Host } from './formats/drbd/read.ts';
+import { wordsOf } from './formats/heartbeat/read.ts';
 import { optionOf, valueOf, type Place } from './source.ts';
 import { hasPlaceholder } from './input/placeholders.ts';
 import { memoised } from '../util/memoised.ts';

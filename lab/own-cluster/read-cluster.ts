@@ -9,16 +9,16 @@ import {
 } from './choose-sources.ts';
 import type { OwnCluster, Configuration } from './cluster.ts';
 import { ensureNoSecondCluster } from './different-clusters.ts';
-import { oldNameByNewName } from './formats/cib-pairs.ts';
-import { readCib } from './formats/cib.ts';
-import { readCorosync, sectionsOf } from './formats/corosync.ts';
-import { plainCrmsh } from './formats/crmsh.ts';
-import { joinDrbdFiles } from './formats/drbd-includes.ts';
-import { readDrbd, type Drbd } from './formats/drbd.ts';
-import { readHaCf, readHaresources, wordsOf } from './formats/heartbeat.ts';
-import { readExports, readNfsConf } from './formats/nfs.ts';
-import { unappliedQuorumCommands } from './formats/pcs-corosync.ts';
-import { readPcsScript } from './formats/pcs.ts';
+import { oldNameByNewName } from './formats/cib/pairs.ts';
+import { readCib } from './formats/cib/read.ts';
+import { readCorosync, sectionsOf } from './formats/corosync/read.ts';
+import { plainCrmsh } from './formats/crmsh/read.ts';
+import { joinDrbdFiles } from './formats/drbd/includes.ts';
+import { readDrbd, type Drbd } from './formats/drbd/read.ts';
+import { readHaCf, readHaresources, wordsOf } from './formats/heartbeat/read.ts';
+import { readExports, readNfsConf } from './formats/nfs/read.ts';
+import { unappliedQuorumCommands } from './formats/pcs/corosync.ts';
+import { readPcsScript } from './formats/pcs/read.ts';
 import type { Collected } from './input/collect.ts';
 import { intendedNameOf, pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
@@ -29,8 +29,8 @@ import { UnreadableError, nameOf, firstLineOf, unreadable, type Line, type Sourc
 import type { Tools } from './tools/sandbox.ts';
 import { ensureWithinLimit } from './limits.ts';
 import { isOlderThan } from './versions.ts';
-import { followResourceScripts } from './formats/resource-scripts.ts';
-import { readTestedKeepalived } from './formats/keepalived-config-test.ts';
+import { followResourceScripts } from './formats/heartbeat/resource-scripts.ts';
+import { readTestedKeepalived } from './formats/keepalived/config-test.ts';
 import { readSbd } from './formats/sbd.ts';
 
 /** After each refusal, drbdadm has to read all other files again. */

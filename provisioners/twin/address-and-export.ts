@@ -1,6 +1,6 @@
 import type { OwnCluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
-import { readHaresources } from '../../lab/own-cluster/formats/heartbeat.ts';
-import { readExports } from '../../lab/own-cluster/formats/nfs.ts';
+import { readHaresources } from '../../lab/own-cluster/formats/heartbeat/read.ts';
+import { readExports } from '../../lab/own-cluster/formats/nfs/read.ts';
 import { exportsOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import type { Source } from '../../lab/own-cluster/source.ts';
 import { childrenOf, element } from '../../lab/own-cluster/tools/element.ts';

@@ -1,6 +1,6 @@
 import { isIP, isIPv4 } from 'node:net';
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
-import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
+import { sectionsOf } from '../../lab/own-cluster/formats/corosync/read.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { unreadable, valueOf, type Place } from '../../lab/own-cluster/source.ts';
 import { resolved } from './hosts-file.ts';

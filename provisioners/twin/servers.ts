@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { basename } from 'node:path/posix';
 import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
-import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
+import { sectionsOf } from '../../lab/own-cluster/formats/corosync/read.ts';
 import { pacemakerKinds } from '../../lab/own-cluster/input/file-kinds.ts';
-import { unicastServers } from '../../lab/own-cluster/formats/keepalived.ts';
+import { unicastServers } from '../../lab/own-cluster/formats/keepalived/read.ts';
 import { managerOf } from '../../lab/own-cluster/resources.ts';
 import { isSameNode, nodeLists, shortName } from '../../lab/own-cluster/nodes.ts';
 import { firstLineOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';

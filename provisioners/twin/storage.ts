@@ -1,5 +1,5 @@
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
-import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
+import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd/read.ts';
 import {
   allMountsOf,
   ownerOf,

@@ -12,10 +12,10 @@ import type { Settings } from '../../lab/stack.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { memoised } from '../../lab/util/memoised.ts';
 import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
-import { editCorosync } from './patch/languages/corosync.ts';
-import { editDrbd } from './patch/languages/drbd.ts';
-import { editKeepalived } from './patch/languages/keepalived.ts';
-import { spliced, type Splice } from './patch/languages/splice.ts';
+import { editCorosync } from '../../lab/own-cluster/patch/languages/corosync.ts';
+import { editDrbd } from '../../lab/own-cluster/patch/languages/drbd.ts';
+import { editKeepalived } from '../../lab/own-cluster/patch/languages/keepalived.ts';
+import { spliced, type Splice } from '../../lab/own-cluster/patch/languages/splice.ts';
 import { hasSeveralValues, tunablesOf, type Tunable } from './tunables.ts';
 
 /**

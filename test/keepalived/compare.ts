@@ -7,7 +7,7 @@ import {
   type Part,
 } from '../../lab/own-cluster/audit/vrrp/election.ts';
 import { routersOf } from '../../lab/own-cluster/audit/vrrp/routers.ts';
-import { readKeepalived } from '../../lab/own-cluster/formats/keepalived.ts';
+import { readKeepalived } from '../../lab/own-cluster/formats/keepalived/read.ts';
 import { Dice, checks, interfaces, randomCluster } from './random-cluster.ts';
 import { holdingText, RealCluster } from './real-cluster.ts';
 

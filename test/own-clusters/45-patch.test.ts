@@ -5,8 +5,8 @@ import { expect } from 'chai';
 import { xmlOf } from '../../lab/own-cluster/tools/element.ts';
 import { inSandbox } from '../../lab/own-cluster/tools/sandbox.ts';
 import { correctionCommands } from '../../provisioners/twin/correction-commands.ts';
-import type { FileChange } from '../../provisioners/twin/patch/change.ts';
-import { dopdNeeds } from '../../provisioners/twin/patch/dopd.ts';
+import type { FileChange } from '../../lab/own-cluster/patch/change.ts';
+import { dopdNeeds } from '../../lab/own-cluster/patch/dopd.ts';
 import {
   awkwardFiles,
   inCrm,
@@ -14,8 +14,8 @@ import {
   pacemakerSettings,
   recipes,
   withoutGroup,
-} from '../unit/provisioners/twin/patch/clusters.ts';
-import { allChanges, audited, filesIn, patched, setting } from '../unit/provisioners/twin/patch/patched.ts';
+} from '../unit/own-cluster/patch/clusters.ts';
+import { allChanges, audited, filesIn, patched, setting } from '../unit/own-cluster/patch/patched.ts';
 import { clusterOf } from '../unit/provisioners/twin/planned-twin.ts';
 import { edited, filesOf, folderWith, published, sandbox, tools, type Files } from './files.ts';
 

@@ -38,6 +38,8 @@ export const mayImport: Readonly<Record<string, string>> = {
   // a user's own cluster: reading its files, and finding problems in them
   'lab/own-cluster': 'lab/machines/platforms lab/providers/qemu lab/util',
   'lab/own-cluster/audit': 'lab/own-cluster lab/util',
+  'lab/own-cluster/patch':
+    'lab/own-cluster lab/own-cluster/audit lab/results lab/software lab/stack.ts lab/util provisioners',
 
   // what the package exports
   'index.ts':
@@ -46,7 +48,7 @@ export const mayImport: Readonly<Record<string, string>> = {
 
   // implementations of the contracts
   provisioners:
-    'lab/own-cluster/audit lab/own-cluster lab/software ' +
+    'lab/own-cluster/audit lab/own-cluster/patch lab/own-cluster lab/software ' +
     'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   scenarios:
     'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/results/state lab/util',

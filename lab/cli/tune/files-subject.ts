@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { wakeClients, whyNoPortblock } from '../../../provisioners/twin/patch/portblock.ts';
-import { remediesOf } from '../../../provisioners/twin/patch/remedies.ts';
-import { writePatch } from '../../../provisioners/twin/patch/write-patch.ts';
+import { wakeClients, whyNoPortblock } from '../../own-cluster/patch/portblock.ts';
+import { remediesOf } from '../../own-cluster/patch/remedies.ts';
+import { writePatch } from '../../own-cluster/patch/write-patch.ts';
 import type { Change, Subject, Variant } from '../../campaigns/tune/subject.ts';
 import { isGap, type AuditFinding } from '../../own-cluster/audit/finding.ts';
 import type { OwnCluster } from '../../own-cluster/cluster.ts';

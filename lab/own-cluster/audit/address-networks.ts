@@ -1,6 +1,6 @@
 import { BlockList, isIP, isIPv4 } from 'node:net';
 import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
-import { wordsOf } from '../formats/heartbeat.ts';
+import { wordsOf } from '../formats/heartbeat/read.ts';
 import { hostEntriesOf } from '../formats/hosts.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 import { clusterMembersOf, corosyncOf, nodeLists, shortName } from '../nodes.ts';

@@ -1,5 +1,5 @@
 import type { OwnCluster } from '../cluster.ts';
-import { sharedName } from '../formats/drbd-includes.ts';
+import { sharedName } from '../formats/drbd/includes.ts';
 import type { Answers } from './ask/answers.ts';
 import { copiedLater } from './copied-later.ts';
 import { missingParts, uncheckedData, unparsedParts } from './coverage.ts';

@@ -2,7 +2,7 @@
 import { basename } from 'node:path/posix';
 import { listed } from '../../util/text/counted.ts';
 import type { Configuration, OwnCluster } from '../cluster.ts';
-import { unicastServers } from '../formats/keepalived.ts';
+import { unicastServers } from '../formats/keepalived/read.ts';
 import { notData } from '../input/sightings.ts';
 import { nodeLists } from '../nodes.ts';
 import { copyingDaemon } from '../other-software.ts';

@@ -1,6 +1,6 @@
 import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
-import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
-import { include } from '../formats/keepalived-includes.ts';
+import { startsPacemaker, wordsOf } from '../formats/heartbeat/read.ts';
+import { include } from '../formats/keepalived/includes.ts';
 import { clusterKinds } from '../input/file-kinds.ts';
 import { collectHint } from '../input/no-configuration.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf, scriptedBy } from '../resources.ts';

@@ -10,7 +10,7 @@ import {
   defaultWatchdogSeconds,
   watchdogPropertyOf,
 } from '../fencing.ts';
-import { propertyOf } from '../formats/cib-pairs.ts';
+import { propertyOf } from '../formats/cib/pairs.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 import { clusterMembersOf, corosyncOf, nodeLists } from '../nodes.ts';
 import { metaOf, resourcesOf } from '../resources.ts';

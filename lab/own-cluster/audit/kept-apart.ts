@@ -1,6 +1,6 @@
 // Recognises the constraints with which the user plainly keeps something away from the service.
 import type { Configuration, Resource } from '../cluster.ts';
-import type { Separation } from '../formats/cib-constraints.ts';
+import type { Separation } from '../formats/cib/constraints.ts';
 import { bans } from '../fencing.ts';
 import { clusterMembersOf } from '../nodes.ts';
 import {

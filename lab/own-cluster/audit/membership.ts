@@ -1,7 +1,7 @@
 import type { Configuration } from '../cluster.ts';
-import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
+import { startsPacemaker, wordsOf } from '../formats/heartbeat/read.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
-import type { Host } from '../formats/drbd.ts';
+import type { Host } from '../formats/drbd/read.ts';
 import { corosyncNodes, membersOn, isSameNode, clusterMembersOf, shortName } from '../nodes.ts';
 import { optionOf, placeText, firstLineOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';

@@ -1,7 +1,7 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { fenceOutcomeOf } from '../fence-outcome.ts';
 import { isFencingOff } from '../fencing.ts';
-import { sectionsOf, type Section } from '../formats/corosync.ts';
+import { sectionsOf, type Section } from '../formats/corosync/read.ts';
 import { corosyncOf, nodeLists } from '../nodes.ts';
 import { kindOf, locationsOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf, type Option } from '../source.ts';

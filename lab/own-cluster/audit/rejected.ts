@@ -1,5 +1,5 @@
 import type { Configuration, Resource } from '../cluster.ts';
-import { sectionsOf } from '../formats/corosync.ts';
+import { sectionsOf } from '../formats/corosync/read.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 import { membersOf, metaOf, outermostOf } from '../resources.ts';
 import { linesOf, placeText, valueOf, type Place, type Source } from '../source.ts';

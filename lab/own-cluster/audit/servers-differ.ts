@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix';
 import type { OwnCluster } from '../cluster.ts';
-import { sharedName } from '../formats/drbd-includes.ts';
+import { sharedName } from '../formats/drbd/includes.ts';
 import { isWitness } from '../nodes.ts';
 import { allMountsOf, exportsOf, isBelow } from '../resources.ts';
 import { placeText, statementsOf, type Line, type Source } from '../source.ts';

@@ -9,7 +9,7 @@ import { linksOf, votesOf } from './quorum.ts';
 import { quorumOf } from './replication.ts';
 import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { isFencingOff, sbdOf } from '../fencing.ts';
-import { unicastServers } from '../formats/keepalived.ts';
+import { unicastServers } from '../formats/keepalived/read.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
 import { clusterMembersOf, hasUnknownMembers, nodeLists, ringAddresses } from '../nodes.ts';
 import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf, scriptedBy } from '../resources.ts';

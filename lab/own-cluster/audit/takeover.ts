@@ -1,6 +1,6 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
-import { wordsOf } from '../formats/heartbeat.ts';
+import { wordsOf } from '../formats/heartbeat/read.ts';
 import {
   isPromotable,
   kindOf,

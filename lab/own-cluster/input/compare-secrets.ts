@@ -1,9 +1,9 @@
 import { groupBy } from '../../util/group-by.ts';
 import { secretStandIn } from '../../util/text/secrets.ts';
-import { joinDrbdFiles } from '../formats/drbd-includes.ts';
-import { entriesOf, parametersOf, parameterUse } from '../formats/keepalived-blocks.ts';
-import { joinKeepalived } from '../formats/keepalived-includes.ts';
-import { readKeepalived } from '../formats/keepalived.ts';
+import { joinDrbdFiles } from '../formats/drbd/includes.ts';
+import { entriesOf, parametersOf, parameterUse } from '../formats/keepalived/blocks.ts';
+import { joinKeepalived } from '../formats/keepalived/includes.ts';
+import { readKeepalived } from '../formats/keepalived/read.ts';
 import { UnreadableError, sourcesOf, valueOf, type Option, type Place, type Source } from '../source.ts';
 import { kindOf } from './file-kinds.ts';
 import type { ServerFile } from './read-server.ts';

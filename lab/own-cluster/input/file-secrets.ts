@@ -1,8 +1,8 @@
 // Replaces the secrets in the user's files. Whether `$name` is a variable or a password depends on the program
 // that reads the file.
 import { secretVariablesIn, withoutSecrets } from '../../util/text/secrets.ts';
-import { parametersOf, parameterUse } from '../formats/keepalived-blocks.ts';
-import { joinKeepalived } from '../formats/keepalived-includes.ts';
+import { parametersOf, parameterUse } from '../formats/keepalived/blocks.ts';
+import { joinKeepalived } from '../formats/keepalived/includes.ts';
 import { expansionsIn } from '../shell/expansions.ts';
 import type { Source } from '../source.ts';
 import { kindOf } from './file-kinds.ts';

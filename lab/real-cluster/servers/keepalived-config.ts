@@ -4,7 +4,7 @@ import {
   parameterUse,
   parametersOf,
   type Block,
-} from '../../own-cluster/formats/keepalived-blocks.ts';
+} from '../../own-cluster/formats/keepalived/blocks.ts';
 import { linesOf } from '../../own-cluster/source.ts';
 import { advertSecondsOf, defaultMissedAdverts } from '../../software/keepalived/timers.ts';
 import { UsageError } from '../../util/errors.ts';

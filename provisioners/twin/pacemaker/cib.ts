@@ -1,7 +1,7 @@
 import { metaAttributes } from '../../../lab/own-cluster/audit/known-options.ts';
 import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
-import { oldNameByNewName, setsOf } from '../../../lab/own-cluster/formats/cib-pairs.ts';
-import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
+import { oldNameByNewName, setsOf } from '../../../lab/own-cluster/formats/cib/pairs.ts';
+import type { Cib } from '../../../lab/own-cluster/formats/cib/read.ts';
 import { resourcesOf, outermostOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, optionOf } from '../../../lab/own-cluster/source.ts';
 import {

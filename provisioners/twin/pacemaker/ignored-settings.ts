@@ -1,4 +1,4 @@
-import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
+import type { Cib } from '../../../lab/own-cluster/formats/cib/read.ts';
 import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
 import {
   attribute,

@@ -1,4 +1,4 @@
-import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
+import type { Cib } from '../../../lab/own-cluster/formats/cib/read.ts';
 import { childrenOf, xmlOf } from '../../../lab/own-cluster/tools/element.ts';
 import { checkCommand, reloadCommand } from '../../../lab/software/corosync/reload.ts';
 import { furtherTokenMsOf } from '../../../lab/software/corosync/timers.ts';

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
+import type { Cib } from '../../../lab/own-cluster/formats/cib/read.ts';
 import { secondsOf, valueOf, placeText } from '../../../lab/own-cluster/source.ts';
 import { xmlOf } from '../../../lab/own-cluster/tools/element.ts';
 import type { PlanStep, Hopeless } from '../../../lab/stack/plans/plan.ts';

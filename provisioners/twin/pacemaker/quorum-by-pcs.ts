@@ -1,5 +1,5 @@
 import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
-import { sectionsOf } from '../../../lab/own-cluster/formats/corosync.ts';
+import { sectionsOf } from '../../../lab/own-cluster/formats/corosync/read.ts';
 import type { Settings } from '../../../lab/stack.ts';
 
 /**

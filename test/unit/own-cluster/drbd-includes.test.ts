@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { joinDrbdFiles } from '../../../lab/own-cluster/formats/drbd-includes.ts';
+import { joinDrbdFiles } from '../../../lab/own-cluster/formats/drbd/includes.ts';
 
 const joined = (files: Record<string, string>) =>
   joinDrbdFiles(Object.entries(files).map(([file, text]) => ({ file, text, kind: 'drbd' })));

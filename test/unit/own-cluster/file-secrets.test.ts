@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { readPcsScript } from '../../../lab/own-cluster/formats/pcs.ts';
+import { readPcsScript } from '../../../lab/own-cluster/formats/pcs/read.ts';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
 import { writeFiles } from '../../../lab/util/files/files.ts';
 import { secretStandIn } from '../../../lab/util/text/secrets.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { readPcsConfig } from '../../../lab/own-cluster/formats/pcs-config.ts';
-import { readPcsScript } from '../../../lab/own-cluster/formats/pcs.ts';
+import { readPcsConfig } from '../../../lab/own-cluster/formats/pcs/config.ts';
+import { readPcsScript } from '../../../lab/own-cluster/formats/pcs/read.ts';
 import { secondsOf } from '../../../lab/own-cluster/source.ts';
 
 describe('a pcs command in a script', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { corosyncAfter } from '../../../lab/own-cluster/formats/pcs-corosync.ts';
-import { readPcsScript } from '../../../lab/own-cluster/formats/pcs.ts';
+import { corosyncAfter } from '../../../lab/own-cluster/formats/pcs/corosync.ts';
+import { readPcsScript } from '../../../lab/own-cluster/formats/pcs/read.ts';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
 import { folderWith } from '../../own-clusters/files.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { readKeepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
+import { readKeepalived } from '../../../lab/own-cluster/formats/keepalived/read.ts';
 import { placeText, valueOf, type Source } from '../../../lab/own-cluster/source.ts';
 
 const plainCall = 'notify_master /etc/keepalived/start.sh';

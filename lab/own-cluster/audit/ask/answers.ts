@@ -3,7 +3,7 @@ import type { Configuration, Resource } from '../../cluster.ts';
 import type { Tools } from '../../tools/sandbox.ts';
 import { bans } from '../../fencing.ts';
 import { memoised } from '../../../util/memoised.ts';
-import type { Cib } from '../../formats/cib.ts';
+import type { Cib } from '../../formats/cib/read.ts';
 import {
   isPromotable,
   kindOf,

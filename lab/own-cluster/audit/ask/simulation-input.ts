@@ -1,6 +1,6 @@
 import type { Configuration, Resource } from '../../cluster.ts';
-import { oldNameByNewName } from '../../formats/cib-pairs.ts';
-import type { Cib } from '../../formats/cib.ts';
+import { oldNameByNewName } from '../../formats/cib/pairs.ts';
+import type { Cib } from '../../formats/cib/read.ts';
 import { membersOn, clusterMembersOf, nodeLists, ringAddresses } from '../../nodes.ts';
 import {
   drbdResourceOf,

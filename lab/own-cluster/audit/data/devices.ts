@@ -1,5 +1,5 @@
 import type { Configuration, Resource } from '../../cluster.ts';
-import type { DrbdResource } from '../../formats/drbd.ts';
+import type { DrbdResource } from '../../formats/drbd/read.ts';
 import { kindOf, minorOf, resourcesOf, scriptedBy } from '../../resources.ts';
 import { valueOf } from '../../source.ts';
 import { memoised } from '../../../util/memoised.ts';

@@ -1,9 +1,9 @@
 // What becomes of a check that is written for a shell, or lacks its quotes. keepalived 2 starts the program
 // itself, and passes all other words to it.
 import { memoised } from '../../../util/memoised.ts';
-import { commandOf, type Command } from '../../formats/keepalived-commands.ts';
-import type { Call } from '../../formats/keepalived-scripts.ts';
-import type { Keepalived } from '../../formats/keepalived.ts';
+import { commandOf, type Command } from '../../formats/keepalived/commands.ts';
+import type { Call } from '../../formats/keepalived/scripts.ts';
+import type { Keepalived } from '../../formats/keepalived/read.ts';
 import { optionOf, type Place } from '../../source.ts';
 import { usesShell, type Installed } from './release.ts';
 

@@ -1,6 +1,6 @@
 // Recognises the commands with which a check tests for something that a standby lacks.
 import { basename } from 'node:path/posix';
-import type { Released } from '../../formats/notify-scripts.ts';
+import type { Released } from '../../formats/keepalived/notify-scripts.ts';
 import { argumentsOf, textsOf, type ShellCommand } from '../../shell/command.ts';
 
 /** Something that a standby lacks. */

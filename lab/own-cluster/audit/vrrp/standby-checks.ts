@@ -1,11 +1,11 @@
 // Finds the checks that surely fail on a standby, because they test what only the master has: its addresses,
 // or what the notify scripts stop, unmount or demote.
 import { memoised } from '../../../util/memoised.ts';
-import { commandOf } from '../../formats/keepalived-commands.ts';
-import { isOtherLanguage, type Call } from '../../formats/keepalived-scripts.ts';
-import { subjectOf } from '../../formats/keepalived-blocks.ts';
-import type { Instance, Keepalived } from '../../formats/keepalived.ts';
-import { releasedBy } from '../../formats/notify-scripts.ts';
+import { commandOf } from '../../formats/keepalived/commands.ts';
+import { isOtherLanguage, type Call } from '../../formats/keepalived/scripts.ts';
+import { subjectOf } from '../../formats/keepalived/blocks.ts';
+import type { Instance, Keepalived } from '../../formats/keepalived/read.ts';
+import { releasedBy } from '../../formats/keepalived/notify-scripts.ts';
 import { argumentsOf, textsOf, type ShellCommand } from '../../shell/command.ts';
 import { readScript } from '../../shell/read-script.ts';
 import { valueOf, wordPattern } from '../../source.ts';

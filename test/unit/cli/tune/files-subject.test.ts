@@ -3,7 +3,7 @@ import { detectionRulesOf } from '../../../../lab/cli/tune/detection-rules.ts';
 import { isDealtWith } from '../../../../lab/cli/tune/flaws.ts';
 import { edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
-import { audited } from '../../provisioners/twin/patch/patched.ts';
+import { audited } from '../../own-cluster/patch/patched.ts';
 import { clusterOf } from '../../provisioners/twin/planned-twin.ts';
 
 describe("a tuning of a user's files", function () {

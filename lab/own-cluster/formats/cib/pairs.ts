@@ -1,0 +1,45 @@
+import type { Option, Place } from '../../source.ts';
+import { attribute, childrenOf, type Element } from '../../tools/element.ts';
+import type { CibPlaces } from './places.ts';
+
+/**
+ * The properties that Pacemaker 3.0.2 renamed, with their older names. If both are set, the newer name takes
+ * precedence.
+ */
+export const oldNameByNewName: ReadonlyMap<string, string> = new Map([
+  ['fencing-enabled', 'stonith-enabled'],
+  ['fencing-action', 'stonith-action'],
+  ['fencing-timeout', 'stonith-timeout'],
+  ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'],
+  ['fencing-max-attempts', 'stonith-max-attempts'],
+  ['fencing-reaction', 'fence-reaction'],
+]);
+
+/** Returns a property by its newer name, or else by its older one. */
+export function propertyOf(properties: readonly Option[], newerName: string): Option | undefined {
+  const named = (wanted?: string): Option | undefined => properties.find(({ name }) => name === wanted);
+  return named(newerName) ?? named(oldNameByNewName.get(newerName));
+}
+
+/**
+ * Returns the attribute sets in Pacemaker's order of precedence. A set with a rule comes last, because it may
+ * not apply.
+ */
+export function setsOf(parent: Element | undefined, tag: string): Element[] {
+  const rankOf = (set: Element): number => {
+    if (childrenOf(set, 'rule').length > 0) return -2e6;
+    if (attribute(set, 'id') === 'cib-bootstrap-options') return 2e6;
+    return Number(attribute(set, 'score').replace('INFINITY', '1e6')) || 0;
+  };
+  return childrenOf(parent, tag).toSorted((a, b) => rankOf(b) - rankOf(a));
+}
+
+/** Returns the effective value for each name, which is the first one in order of precedence. */
+export function pairsOf(parent: Element | undefined, tag: string, places: CibPlaces, from?: Place): Option[] {
+  const found = new Map<string, Option>();
+  for (const { attributes } of setsOf(parent, tag).flatMap((set) => childrenOf(set, 'nvpair'))) {
+    const { name = '', value = '' } = attributes;
+    if (!found.has(name)) found.set(name, { name, value, at: places.ofOption(name, value, from) });
+  }
+  return [...found.values()];
+}

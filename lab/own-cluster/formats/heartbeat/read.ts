@@ -1,0 +1,84 @@
+import { isIPv4 } from 'node:net';
+import type { Resource } from '../../cluster.ts';
+import { ensureWithinLimit } from '../../limits.ts';
+import {
+  isOn,
+  secondsOf,
+  statementsOf,
+  unreadable,
+  valueOf,
+  type Option,
+  type Place,
+  type Source,
+} from '../../source.ts';
+
+/** Converts the directives to lower case, because heartbeat ignores their case. */
+export function readHaCf(source: Source): Option[] {
+  return statementsOf(source).map(({ text, at }) => {
+    const [first = '', ...words] = text.split(/[\s,]+/);
+    const option = { name: first.toLowerCase(), value: words.join(' '), at };
+    if (!/^[\w-]+$/.test(first))
+      throw unreadable(at, `'${first}' is not a valid ha.cf directive`, 'write a name, a space and a value');
+    const isTime = /^(?:keepalive|deadtime|warntime|initdead)$/.test(option.name);
+    const hint = 'write seconds, such as 10, or milliseconds, such as 500ms';
+    if (isTime && !(/^[\d.]/.test(option.value) && secondsOf(option.value) >= 0))
+      throw unreadable(at, `'${option.value}' is not a valid time`, hint);
+    return option;
+  });
+}
+
+/** Returns one option for each word in the values of these directives, e.g. two for `node alpha beta`. */
+export function wordsOf(haCf: readonly Option[] | undefined, ...names: string[]): Option[] {
+  return (haCf ?? [])
+    .filter(({ name }) => names.includes(name))
+    .flatMap((option) => option.value.split(' ').map((value) => ({ ...option, value })));
+}
+
+/** Returns true if heartbeat leaves the resources to Pacemaker. */
+export function startsPacemaker(haCf: readonly Option[] | undefined): boolean {
+  const value = valueOf(haCf, 'crm', 'pacemaker');
+  return isOn(value) || value?.toLowerCase() === 'respawn';
+}
+
+/** A line of haresources. */
+export interface ResourceLine {
+  node: string;
+  resources: Resource[];
+  at: Place;
+}
+
+/** The arguments of heartbeat's scripts, named like the parameters of the OCF agents. */
+const argumentNames = new Map([
+  ['drbddisk', ['drbd_resource']],
+  ['Filesystem', ['device', 'directory', 'fstype', 'options']],
+  ['LVM', ['volgrpname']],
+  ['portblock', ['protocol', 'portno', 'action']],
+  ['apache', ['configfile']],
+]);
+
+export function readHaresources(source: Source): ResourceLine[] {
+  const lines = statementsOf(source).map(({ text, at }) => {
+    const [node = '', ...words] = text.split(/\s+/);
+    return { node, at, resources: words.map((word) => resourceOf(word, at)) };
+  });
+  ensureWithinLimit(source.file, lines.flatMap(({ resources }) => resources).length, 'resources');
+  return lines;
+}
+
+function resourceOf(word: string, at: Place): Resource {
+  const [type = '', ...values] = (/^\d+\.\d/.test(word) ? `IPaddr::${word}` : word).split('::');
+  if (!/^\w[\w.@+-]*$/.test(type))
+    throw unreadable(at, `'${word}' is not a valid resource`, 'write script::argument::argument');
+  const named = /^IPaddr2?$/.test(type)
+    ? addressArguments(values[0] ?? '')
+    : values.map((value, n) => [argumentNames.get(type)?.[n] ?? String(n + 1), value] as const);
+  const params = named.map(([name, value]) => ({ name, value, at }));
+  return { id: word, agent: `heartbeat:${type}`, type, params, meta: [], operations: [], parents: [], at };
+}
+
+/** Parses address/mask/interface/broadcast. Only the address is required. */
+function addressArguments(text: string): (readonly [string, string])[] {
+  const nameOf = (part: string): string =>
+    /^\d+$|^255\./.test(part) ? 'cidr_netmask' : isIPv4(part) ? 'broadcast' : 'nic';
+  return text.split('/').map((part, n) => [n === 0 ? 'ip' : nameOf(part), part]);
+}

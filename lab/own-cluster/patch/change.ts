@@ -1,0 +1,29 @@
+import type { Advice } from '../../results/advice.ts';
+
+/** An edit of the user's files that no setting of the twin can express. */
+export type Recipe =
+  /** Keeps a port of this address resource closed while the service moves, and then wakes the clients. */
+  | { kind: 'portblock'; address: string; port: number }
+  /** Starts this address resource after the rest of its service. */
+  | { kind: 'address-last'; address: string }
+  /** Lets DRBD mark the replica of a lost peer as outdated, through heartbeat's other links. */
+  | { kind: 'dopd' };
+
+/** Advice that `lab` can write into the user's files: its `set`, and its `recipe`. */
+export interface FileChange extends Advice {
+  recipe?: Recipe;
+  /** The finding of the audit that the change removes. */
+  finding?: string;
+}
+
+/** A shell command for the user's machines, to be run as root. */
+export interface Command {
+  on: 'one server' | 'every server' | 'every client';
+  command: string;
+  /** What the command stops and starts again; null if nothing. */
+  restarts: string | null;
+  why?: string;
+}
+
+/** For the `why` of such a command. */
+export const notTried = 'lab has not tried these commands on a running cluster.';

@@ -1,0 +1,29 @@
+import type { Configuration } from '../../cluster.ts';
+import { sectionsOf } from '../../formats/corosync/read.ts';
+import { corosyncOf } from '../../nodes.ts';
+import { checkCommand } from '../../../software/corosync/reload.ts';
+import { furtherTokenMsOf } from '../../../software/corosync/timers.ts';
+import { linkOptionsOf } from '../../../../provisioners/twin/pacemaker/link-options.ts';
+import { serverSettings } from '../../../../provisioners/twin/tunables.ts';
+import type { Command } from '../change.ts';
+import type { CorosyncEdit } from '../edit.ts';
+
+const timers = ['token', 'consensus', 'token_coefficient'];
+
+/** Returns the command that compares the running timers with the patched file; none if the edits leave them alone. */
+export function corosyncCheck(configuration: Configuration, edits: readonly CorosyncEdit[]): Command[] {
+  const changed = edits.filter(({ section, name }) => section === 'totem' && timers.includes(name));
+  if (changed.length === 0) return [];
+  const settings = {
+    ...serverSettings(configuration, {}),
+    ...Object.fromEntries(changed.map(({ name, value }) => [name, Number(value)])),
+  };
+  const nodeCount = sectionsOf(corosyncOf(configuration), 'nodelist.node').length;
+  const command = checkCommand(settings, {
+    furtherTokenMs: furtherTokenMsOf(nodeCount, settings),
+    links: linkOptionsOf(configuration),
+  });
+  const why =
+    "Check the running timers. If this prints WRONG, compare that server's file with the patch, and reload again.";
+  return [{ on: 'every server', command, restarts: null, why }];
+}

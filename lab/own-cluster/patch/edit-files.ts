@@ -1,0 +1,162 @@
+// Finds the files that an edit concerns, and lets the editor of their language make it.
+import { isTaskFile } from '../input/ansible.ts';
+import type { Configuration } from '../cluster.ts';
+import { optionOf, sourcesOf, type Source } from '../source.ts';
+import { draftOf, textOf, textOfSource, withSplices, type Draft } from './draft.ts';
+import { drbdVersionOf } from './drbd-version.ts';
+import { CannotEdit, isCibEdit, type CibEdit, type Edit, type NfsEdit } from './edit.ts';
+import { editCibXml } from './languages/cib-xml.ts';
+import { editCorosync } from './languages/corosync.ts';
+import { editCrmsh } from './languages/crmsh.ts';
+import { editDrbd, resourcesWithOption } from './languages/drbd.ts';
+import { editHaCf, editHaresources } from './languages/heartbeat.ts';
+import { editKeepalived } from './languages/keepalived.ts';
+import { editNfsConf } from './languages/nfs-conf.ts';
+import { addPcsCommands, editPcsCommand, editPcsSetup, pcsCalls } from './languages/pcs.ts';
+import type { Splice } from './languages/splice.ts';
+import { hasOldPcs } from './commands/pacemaker.ts';
+import { fileBehind, type UserFiles } from './user-files.ts';
+
+/** The files that have been edited so far, by name. */
+export type Drafts = Map<string, Draft>;
+
+export interface Workspace {
+  files: UserFiles;
+  drafts: Drafts;
+  /** The sources that the edit has reached already, because servers may share files. */
+  done: Set<string>;
+  /** Returns false for an editor's result that the patch could not show. */
+  canShow: (file: string, draft: Draft) => boolean;
+}
+
+type Editor = (text: string) => Splice[] | undefined;
+
+/** Edits one source. Returns false if the editor finds no place in it. */
+function editSource(
+  workspace: Workspace,
+  configuration: Configuration,
+  source: Source,
+  editor: Editor,
+  mustShow = false,
+): boolean {
+  const { files, drafts, done } = workspace;
+  const file = fileBehind(files, source.file);
+  const key = `${file}\n${source.path ?? ''}`;
+  if (done.has(key)) return true;
+  const bytes = files.contents.get(file);
+  if (bytes === undefined) throw new CannotEdit(`${source.file} is no longer among your files.`);
+  const draft = drafts.get(file) ?? draftOf(file, bytes);
+  if (isTaskFile(file, textOf(draft)))
+    throw new CannotEdit(`${file} has tasks of Ansible, which lab does not edit.`);
+  const inFile = configuration.sources.filter((each) => each.file === source.file);
+  const splices = editor(textOfSource(draft, source, inFile));
+  if (splices === undefined) return false;
+  const edited = withSplices(draft, splices);
+  if (mustShow && !workspace.canShow(file, edited)) return false;
+  drafts.set(file, edited);
+  done.add(key);
+  return true;
+}
+
+/**
+ * Makes an edit in the files of one server.
+ * @throws CannotEdit
+ */
+export function editFiles(workspace: Workspace, configuration: Configuration, edit: Edit): void {
+  if (isCibEdit(edit)) {
+    editPacemaker(workspace, configuration, edit);
+    return;
+  }
+  const { name, sources, editor } = targetOf(configuration, edit);
+  const [first] = sources;
+  if (first === undefined) throw new CannotEdit(`${name} is not among your files.`);
+  const results = sources.map((source) => editSource(workspace, configuration, source, editor));
+  if (!results.includes(true)) throw new CannotEdit(`lab finds no place for this in ${first.file}.`);
+}
+
+interface Target {
+  name: string;
+  sources: Source[];
+  editor: Editor;
+}
+
+function targetOf(configuration: Configuration, edit: Exclude<Edit, CibEdit>): Target {
+  const ofKind = (kind: Source['kind'], name: string, editor: Editor): Target => ({
+    name,
+    sources: sourcesOf(configuration, kind),
+    editor,
+  });
+  switch (edit.kind) {
+    case 'corosync':
+      if (configuration.corosync === undefined && configuration.cib?.impliedCorosync !== undefined)
+        return ofKind('pcs', 'corosync.conf', (text) => editPcsSetup(text, edit));
+      return ofKind('corosync', 'corosync.conf', (text) => editCorosync(text, edit));
+    case 'drbd': {
+      const context = {
+        isNine: drbdVersionOf(configuration) === '9',
+        resourcesWithOption: resourcesWithOption(configuration, edit.name),
+      };
+      const sources = [...(configuration.drbd?.files.values() ?? [])];
+      return { name: "DRBD's configuration", sources, editor: (text) => editDrbd(text, edit, context) };
+    }
+    case 'keepalived':
+      return {
+        name: 'keepalived.conf',
+        sources: keepalivedFiles(configuration),
+        editor: (text) => editKeepalived(text, edit),
+      };
+    case 'ha.cf':
+      return ofKind('ha.cf', 'ha.cf', (text) => editHaCf(text, edit));
+    case 'haresources':
+      return ofKind('haresources', 'haresources', (text) => editHaresources(text, edit));
+    case 'nfs.conf':
+      return {
+        name: 'nfs.conf',
+        sources: nfsFiles(configuration, edit),
+        editor: (text) => editNfsConf(text, edit),
+      };
+    case 'outside':
+      throw new CannotEdit(`lab can neither write ${edit.name} into your files, nor give commands for it.`);
+  }
+}
+
+/** Returns keepalived.conf and the files that it includes. */
+function keepalivedFiles(configuration: Configuration): Source[] {
+  const { source, lines = [] } = configuration.keepalived ?? {};
+  const included = sourcesOf(configuration, 'verbatim').filter(({ file }) =>
+    lines.some(({ at }) => at.file === file),
+  );
+  return source === undefined ? [] : [source, ...included];
+}
+
+/** Returns the file that sets the option, or else the first one. */
+export function nfsFiles(configuration: Configuration, { name }: NfsEdit): Source[] {
+  const all = sourcesOf(configuration, 'nfs.conf');
+  const { file, line = 0 } = optionOf(configuration.nfsConf, `nfsd.${name}`)?.at ?? {};
+  const setting = all.filter((each) => each.file === file && each.text.split('\n')[line - 1]);
+  return (setting.length > 0 ? setting : all).slice(0, 1);
+}
+
+function editPacemaker(workspace: Workspace, configuration: Configuration, edit: CibEdit): void {
+  const first = configuration.cib?.source;
+  if (first === undefined) return;
+  if (first.kind === 'pcs-config')
+    throw new CannotEdit(`${first.file} is the output of 'pcs config', which pcs cannot load.`);
+  const sources = sourcesOf(configuration, first.kind);
+  const last = sources.at(-1) ?? first;
+  const edits = (source: Source, editor: Editor, mustShow = false): boolean =>
+    editSource(workspace, configuration, source, editor, mustShow);
+  if (first.kind === 'cib') edits(first, (text) => editCibXml(text, edit));
+  else if (first.kind === 'pcs') {
+    // A new command also serves if the command to change has a password in its line.
+    const isInPlace = sources
+      .toReversed()
+      .some((each) => edits(each, (text) => editPcsCommand(text, edit), true));
+    if (!isInPlace) edits(last, (text) => addPcsCommands(text, pcsCalls(edit, hasOldPcs(configuration))));
+  } else {
+    const isDone =
+      sources.toReversed().some((each) => edits(each, (text) => editCrmsh(text, edit, false))) ||
+      edits(last, (text) => editCrmsh(text, edit, true));
+    if (!isDone) throw new CannotEdit(`${first.file} does not define this in a statement that lab can edit.`);
+  }
+}

@@ -1,0 +1,45 @@
+import { expect } from 'chai';
+import { edited, filesOf } from '../../../own-clusters/files.ts';
+import { storedTools } from '../../audit/stored-tools.ts';
+import { plannedTwin } from '../../provisioners/twin/planned-twin.ts';
+import { changedLines, patched, setting } from './patched.ts';
+
+describe("a patch of Corosync's timers", function () {
+  const tools = storedTools(this, 'patch-corosync');
+  const twice = 'corosync-cfgtool -R && corosync-cfgtool -R';
+  const withVersion = (version: number) =>
+    edited(filesOf('lost-locks'), 'corosync.conf', 'version: 2', `$&\n    config_version: ${version}`);
+
+  it('reloads twice, and then checks the values of a fresh start on every server', async () => {
+    const { commands } = await patched(tools, filesOf('three-nodes'), setting('token=2350'));
+    expect(commands.map(({ on }) => on)).to.deep.equal(['one server', 'every server']);
+    expect(commands[0]?.command).to.equal(twice);
+    expect(commands[1]?.command).to.include(
+      '(token .* 3000|consensus .* 3600|interval .* 750|timeout .* 1500)$',
+    );
+  });
+
+  it('does what a running twin does for --set token', async () => {
+    const { stack, settings } = await plannedTwin(tools, filesOf('lost-locks'), { token: 2000 });
+    const { commands } = await patched(tools, filesOf('lost-locks'), setting('token=2000'));
+    const steps = JSON.stringify(stack.live?.steps(settings, ['token']));
+    for (const { command } of commands) expect(steps).to.include(JSON.stringify(command));
+  });
+
+  it('raises config_version once', async () => {
+    const { diff } = await patched(tools, withVersion(9), setting('token=2000'), setting('join=60'));
+    expect(changedLines(diff).filter((line) => line.includes('config_version'))).to.deep.equal([
+      '-    config_version: 9',
+      '+    config_version: 10',
+    ]);
+  });
+
+  it('leaves config_version alone if it is not in use, or if the file does not change', async () => {
+    const diffs = [
+      await patched(tools, filesOf('lost-locks'), setting('token=2000')),
+      await patched(tools, withVersion(0), setting('token=2000')),
+      await patched(tools, withVersion(9), setting('power-nfs1.pcmk_delay_base=9s')),
+    ].map(({ diff }) => changedLines(diff));
+    for (const lines of diffs) expect(lines).to.have.length(2);
+  });
+});
