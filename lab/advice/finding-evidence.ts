@@ -3,7 +3,7 @@ import type { EventKind } from '../results/events/event-kinds.ts';
 import { movesOf, overlapsOf } from '../results/cluster/overlaps.ts';
 import type { RunRecord, HoldingPeriod } from '../results/record.ts';
 import { isPrimary, reachesData, runningServers } from '../results/state/cluster-state.ts';
-import { periodsOf } from '../results/state/history.ts';
+import { periodsOf } from '../explain/history/history.ts';
 import { runOf } from '../explain/evidence/run.ts';
 import { lockCauseOf } from '../explain/harms/lost-lock.ts';
 import { lossCauseOf } from '../explain/harms/lost-writes.ts';

@@ -1,9 +1,9 @@
 import type { Check } from '../check.ts';
 import { stallsUntilRepair } from '../results/clients/final-repair.ts';
 import { isCurrent, runningServers, serversInWords } from '../results/state/cluster-state.ts';
-import { historyOf, periodsOf } from '../results/state/history.ts';
+import { historyOf, periodsOf } from '../explain/history/history.ts';
 import { loopUntilRepair } from '../explain/loops/loop-at-repair.ts';
-import { takenDownByCluster } from '../results/state/owed-service.ts';
+import { takenDownByCluster } from '../explain/history/owed-service.ts';
 import { hitsFencing } from '../results/events/fault-effects.ts';
 
 /**

@@ -2,8 +2,8 @@ import type { Check } from '../check.ts';
 import { highest } from '../results/figures.ts';
 import { maxStallIn } from '../results/record.ts';
 import { gapsOfRun, stallsOutside } from '../results/clients/stalls-outside-windows.ts';
-import { blindPeriods, historyOf, periodsOf } from '../results/state/history.ts';
-import { secondsWithoutSafeServer } from '../results/state/owed-service.ts';
+import { blindPeriods, historyOf, periodsOf } from '../explain/history/history.ts';
+import { secondsWithoutSafeServer } from '../explain/history/owed-service.ts';
 import { becauseIn } from '../explain/outages.ts';
 
 /**

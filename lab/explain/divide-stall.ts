@@ -1,7 +1,7 @@
 import type { RunRecord } from '../results/record.ts';
 import type { Claim } from './claim.ts';
 import { stallOf, type ClientStall, type Stall } from './evidence/stall.ts';
-import { inOrderOfStrength, resolve, type Part } from './resolve.ts';
+import { inOrderOfStrength, resolve, type ClaimedPeriod } from './resolve.ts';
 import { rules, type CauseId, type Rule } from './rules.ts';
 
 /** A claim, with the id of the rule that made it. */
@@ -9,7 +9,7 @@ export interface Cause extends Claim {
   id: CauseId;
 }
 
-export type StallPart = Part<Cause>;
+export type StallPart = ClaimedPeriod<Cause>;
 
 /** The one explanation of a stall. Phases, stories, summaries, checks and hunts are all views of it. */
 export interface DividedStall {

@@ -1,7 +1,7 @@
 import { maxStallIn, type RunRecord, type Window } from '../results/record.ts';
 import { limitOutsideWindows } from '../results/clients/stalls-outside-windows.ts';
-import { historyOf } from '../results/state/history.ts';
-import { secondsWithoutSafeServer } from '../results/state/owed-service.ts';
+import { historyOf } from './history/history.ts';
+import { secondsWithoutSafeServer } from './history/owed-service.ts';
 import { outagesOf, type Outage } from './outages.ts';
 
 /**

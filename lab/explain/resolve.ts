@@ -3,7 +3,7 @@ import type { Period } from '../results/events/timeline.ts';
 import { strengths, type Claim } from './claim.ts';
 
 /** A time in which the same claim is the strongest. */
-export interface Part<C extends Claim> {
+export interface ClaimedPeriod<C extends Claim> {
   fromMs: number;
   toMs: number;
   /** Undefined if the time is unexplained. */
@@ -25,13 +25,16 @@ export function inOrderOfStrength<C extends Claim>(claims: readonly C[]): C[] {
 }
 
 /** Gives each moment of a stall to the strongest claim for it. The parts follow each other without gaps. */
-export function resolve<C extends Claim>({ startMs, endMs }: Period, claims: readonly C[]): Part<C>[] {
+export function resolve<C extends Claim>(
+  { startMs, endMs }: Period,
+  claims: readonly C[],
+): ClaimedPeriod<C>[] {
   const ranked = inOrderOfStrength(claims);
   const inside = claims
     .flatMap(({ fromMs, toMs }) => [fromMs, toMs])
     .filter((ms) => ms > startMs && ms < endMs);
   const borders = [...new Set([...inside, endMs])].sort((a, b) => a - b);
-  const parts: Part<C>[] = [];
+  const parts: ClaimedPeriod<C>[] = [];
   let fromMs = startMs;
   for (const toMs of borders) {
     const covering = ranked.filter((each) => each.fromMs <= fromMs && each.toMs >= toMs);

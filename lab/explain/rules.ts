@@ -1,22 +1,21 @@
 import type { Claim } from './claim.ts';
 import type { Stall } from './evidence/stall.ts';
+import { waitsForAll } from './programs/corosync/rules.ts';
+import { fenceConstraint, outdatedStandby, refusedPromotion } from './programs/drbd/promotion.ts';
+import { noReplicaQuorum } from './programs/drbd/quorum.ts';
+import { resyncSlowsWrites, slowHandler, suspendedWrites, waitsForReplica } from './programs/drbd/rules.ts';
+import { failedCheck, faultState, masterDoesNotServe } from './programs/keepalived/rules.ts';
+import { failedMonitor } from './programs/pacemaker/monitors.ts';
+import {
+  banAfterFailure,
+  deadlockedPlan,
+  plannedRestart,
+  schedulerProof,
+  startsNothing,
+} from './programs/pacemaker/scheduler.ts';
 import { addressWithoutData, failback, noAddress } from './rules/addresses.ts';
 import { clientWaits } from './rules/client-waits.ts';
-import {
-  fenceConstraint,
-  noCurrentData,
-  outdatedStandby,
-  stoppedFileSystem,
-  waitsForResync,
-} from './rules/current-data.ts';
-import {
-  refusedPromotion,
-  resyncSlowsWrites,
-  slowHandler,
-  suspendedWrites,
-  waitsForReplica,
-} from './rules/drbd.ts';
-import { noReplicaQuorum } from './rules/drbd-quorum.ts';
+import { noCurrentData, stoppedFileSystem, waitsForResync } from './rules/current-data.ts';
 import { failedFencing, mutualFencing, slowFencing } from './rules/fencing.ts';
 import { lastingFault, slowDisk } from './rules/injected-faults.ts';
 import {
@@ -27,18 +26,9 @@ import {
   stoppedProcess,
   unwritableFileSystem,
 } from './rules/inspected.ts';
-import { faultState, masterDoesNotServe } from './rules/keepalived.ts';
-import { failedCheck, failedMonitor } from './rules/monitors.ts';
 import { failedWrites, refusedConnections, unclosedConnection } from './rules/rejected-clients.ts';
 import { failedAction, managerAtWork, slowAction } from './rules/resource-actions.ts';
 import { restartLoop } from './rules/restart-loop.ts';
-import {
-  banAfterFailure,
-  deadlockedPlan,
-  plannedRestart,
-  schedulerProof,
-  startsNothing,
-} from './rules/scheduler.ts';
 import {
   managerRestart,
   noQuorum,
@@ -46,7 +36,6 @@ import {
   serverStops,
   startAfterBoot,
   startupDelay,
-  waitsForAll,
 } from './rules/servers.ts';
 import { staleArp } from './rules/stale-arp.ts';
 import { takeoverSteps } from './rules/takeover-steps.ts';

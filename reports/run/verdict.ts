@@ -13,8 +13,8 @@ import {
   type Verdict,
   type Window,
 } from '../../lab/results/record.ts';
-import { historyOf } from '../../lab/results/state/history.ts';
-import { secondsWithoutSafeServer } from '../../lab/results/state/owed-service.ts';
+import { historyOf } from '../../lab/explain/history/history.ts';
+import { secondsWithoutSafeServer } from '../../lab/explain/history/owed-service.ts';
 import { runOf } from '../../lab/explain/evidence/run.ts';
 import { outagesOf } from '../../lab/explain/outages.ts';
 import { happeningsOf } from '../../lab/explain/story/happenings.ts';

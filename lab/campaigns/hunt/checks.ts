@@ -2,8 +2,8 @@ import type { Check } from '../../check.ts';
 import { blockedMs, faultsWindow, stepsEndedMs } from '../../results/clients/final-repair.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { isCurrent, serversInWords, runningServers } from '../../results/state/cluster-state.ts';
-import { historyOf, periodsOf } from '../../results/state/history.ts';
-import { takenDownByCluster } from '../../results/state/owed-service.ts';
+import { historyOf, periodsOf } from '../../explain/history/history.ts';
+import { takenDownByCluster } from '../../explain/history/owed-service.ts';
 import { hitsFencing } from '../../results/events/fault-effects.ts';
 
 const pass = (message: string) => ({ verdict: 'pass', message }) as const;

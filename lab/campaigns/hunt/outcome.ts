@@ -20,7 +20,7 @@ import {
   type ClusterState,
   type ServerState,
 } from '../../results/state/cluster-state.ts';
-import { historyOf, type StateChange } from '../../results/state/history.ts';
+import { historyOf, type StateChange } from '../../explain/history/history.ts';
 import { servedWhenOwed, skippedStep, stepsTaken } from './checks.ts';
 import { wasUnavoidable } from './unavoidable.ts';
 import { becauseIn } from '../../explain/outages.ts';

@@ -3,8 +3,8 @@ import { sum } from '../../results/figures.ts';
 import type { Violation } from '../../results/hunts/hunt.ts';
 import type { ClientResult, RunRecord } from '../../results/record.ts';
 import { gapsOf } from '../../results/clients/stalls-outside-windows.ts';
-import { periodsOf, type StateChange } from '../../results/state/history.ts';
-import { serversThatCouldServe, takenDownByCluster } from '../../results/state/owed-service.ts';
+import { periodsOf, type StateChange } from '../../explain/history/history.ts';
+import { serversThatCouldServe, takenDownByCluster } from '../../explain/history/owed-service.ts';
 import type { Period } from '../../results/events/timeline.ts';
 
 /**

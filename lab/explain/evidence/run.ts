@@ -1,7 +1,7 @@
 import type { ServiceFacts } from '../../results/cluster/cluster-facts.ts';
 import { withDetails } from '../../software/event-details.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { historyOf, type StateChange } from '../../results/state/history.ts';
+import { historyOf, type StateChange } from '../history/history.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { withoutUndatedFailures, withTimeLimits } from '../../software/pacemaker/failures.ts';
 import { withMachineNames } from '../../software/pacemaker/log.ts';

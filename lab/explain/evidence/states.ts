@@ -6,7 +6,7 @@ import {
   type ClusterState,
   type ServerState,
 } from '../../results/state/cluster-state.ts';
-import { blindPeriods, periodsOf } from '../../results/state/history.ts';
+import { blindPeriods, periodsOf } from '../history/history.ts';
 import type { Period, TimelineEvent } from '../../results/events/timeline.ts';
 import { between, managerActivity } from './events.ts';
 import type { Run } from './run.ts';

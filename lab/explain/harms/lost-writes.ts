@@ -2,7 +2,7 @@ import { independentReads, replicaWithLostWrites } from '../../results/clients/m
 import { splitsOf } from '../../results/cluster/overlaps.ts';
 import { hasLoss, type RunRecord } from '../../results/record.ts';
 import { isBehind } from '../../results/state/cluster-state.ts';
-import { periodsOf, promotesOldData, type StateChange } from '../../results/state/history.ts';
+import { periodsOf, promotesOldData, type StateChange } from '../history/history.ts';
 import { runOf } from '../evidence/run.ts';
 import { settingOf } from '../evidence/settings.ts';
 import { firstCause, type HarmCause } from './harm.ts';

@@ -10,17 +10,13 @@ import {
   type ServerState,
 } from '../../results/state/cluster-state.ts';
 import type { Claim } from '../claim.ts';
-import { before, between, longWaitMs, nextMs, promotion } from '../evidence/events.ts';
+import { before, between, longWaitMs, nextMs } from '../evidence/events.ts';
 import { wasAwaited } from '../evidence/progress.ts';
 import { around, quotesOf } from '../evidence/quotes.ts';
-import { settingOf, settingsOf } from '../evidence/settings.ts';
+import { settingsOf } from '../evidence/settings.ts';
 import type { Stall } from '../evidence/stall.ts';
 import { lengthOf, nextDownMs, serverAt, spansWhere, stateAt, type StateSpan } from '../evidence/states.ts';
-import { unfenceHandler } from '../../software/drbd/advice.ts';
 import { monitorThatWrites } from '../../software/pacemaker/advice.ts';
-
-const volumesOf = ({ replicas }: ServerState) =>
-  Object.values(replicas).flatMap(({ volumes }) => Object.values(volumes));
 
 /** The primary can reach no usable disk, or no running server has all acknowledged writes. */
 export function noCurrentData(stall: Stall): Claim[] {
@@ -77,7 +73,7 @@ function whyNoData({ fromMs, state }: StateSpan, stall: Stall): Pick<Claim, 'bec
 }
 
 /** Returns the times in which no server is primary, and the other servers pass a test. */
-function whileStandbys(
+export function whileStandbys(
   stall: Stall,
   test: (server: ServerState) => boolean,
 ): (StateSpan & { server: string })[] {
@@ -90,20 +86,6 @@ function whileStandbys(
   return spansWhere(stall, areBlocked)
     .filter((span) => lengthOf(span) >= longWaitMs)
     .map((span) => ({ ...span, server: standbysIn(span.state)[0] ?? '' }));
-}
-
-/** DRBD does not promote an outdated disk (drbdsetup(8), outdate). */
-export function outdatedStandby(stall: Stall): Claim[] {
-  return whileStandbys(stall, (server) => volumesOf(server).some(({ disk }) => disk === 'Outdated'))
-    .filter(({ until, server }) => until?.kind !== 'promoted' || until.node !== server)
-    .map(({ fromMs, toMs, server }) => ({
-      fromMs,
-      toMs,
-      strength: 'seen',
-      phase: 'no-data',
-      because: `the disk of ${server} is outdated, so DRBD cannot be promoted there`,
-      server,
-    }));
 }
 
 /** A server is promoted as soon as its resync has ended. */
@@ -120,35 +102,6 @@ export function waitsForResync(stall: Stall): Claim[] {
       server,
       setting: settingsOf(stall, ['drbd.resync-rate', 'drbd.c-max-rate', 'drbd.c-min-rate']),
     }));
-}
-
-/**
- * The constraint of crm-fence-peer.sh allows a promotion only on the server that placed it, until an unfence
- * handler removes it.
- */
-export function fenceConstraint(stall: Stall): Claim[] {
-  return between(stall, 0, stall.endMs, { shows: 'constraint-placed', node: stall.holder }).flatMap(
-    ({ node: server, atMs }) => {
-      const fromMs = nextMs(stall, atMs, { kind: 'demoted', node: server });
-      const removedMs = nextMs(stall, atMs, { shows: 'constraint-removed' });
-      const isLeftBehind = nextMs(stall, atMs, { kind: 'resync-finished' }) < fromMs - longWaitMs;
-      // While a resync is under way, the constraint only does its job, and the resync is what takes the time.
-      const resyncMs = isLeftBehind ? Infinity : nextMs(stall, atMs, { kind: 'resync-started' });
-      const toMs = Math.min(removedMs, resyncMs, nextMs(stall, fromMs, promotion));
-      if (!(toMs - fromMs > longWaitMs)) return [];
-      const remedy = isLeftBehind ? unfenceHandler : undefined;
-      const because = `the fence-peer handler of DRBD allows a promotion only on ${server}`;
-      return {
-        fromMs,
-        toMs,
-        strength: 'stated',
-        because,
-        server,
-        setting: settingOf(stall, ['drbd.fencing']),
-        remedy,
-      };
-    },
-  );
 }
 
 /** The kernel logs that the file system takes no more writes. That lasts until it is mounted again. */

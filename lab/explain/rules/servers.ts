@@ -8,12 +8,12 @@ import {
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { inSeconds } from '../../results/figures.ts';
 import { stoppedBy, type Claim } from '../claim.ts';
-import { before, between, longWaitMs, nextMs, promotion } from '../evidence/events.ts';
+import { before, between, longWaitMs, nextMs } from '../evidence/events.ts';
 import { falseAlarmBefore } from '../evidence/false-alarm.ts';
 import { around, quotesOf } from '../evidence/quotes.ts';
 import { citeLines, joinNotes, msOf, settingNames, settingOf } from '../evidence/settings.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
-import { lengthOf, spansWhere, stateAt, type StateSpan } from '../evidence/states.ts';
+import { lengthOf, spansWhere, type StateSpan } from '../evidence/states.ts';
 
 const powerOf = ({ servers }: ClusterState): ServerState['power'][] =>
   Object.values(servers).map(({ power }) => power);
@@ -101,38 +101,6 @@ export function noQuorum(stall: Stall): Claim[] {
     const because = other === undefined ? `${server} has no quorum` : 'no server has quorum';
     const event = before(stall, fromMs + 1, { kind: 'quorum-lost', node: server });
     return { fromMs, toMs, strength: 'stated', phase: 'no-quorum', because, server, event, setting };
-  });
-}
-
-/**
- * With wait_for_all, which two_node implies, a server has no quorum after its start until it has seen all
- * others (votequorum(5)).
- */
-export function waitsForAll(stall: Stall): Claim[] {
-  return during(stall, { shows: 'waits-for-all' }).flatMap((event) => {
-    const { node: server = '', atMs } = event;
-    const toMs = nextMs(
-      stall,
-      atMs,
-      { kind: 'quorum-acquired', node: server },
-      (each) => each.kind === 'peer-active' && each.subject !== each.node,
-      promotion,
-    );
-    const isAlone = runningServers(stateAt(stall, atMs + longWaitMs)).join() === server;
-    if (!isAlone || toMs - atMs < longWaitMs) return [];
-    const implied = settingOf(stall, ['two_node']);
-    const setting = settingOf(stall, ['wait_for_all']) ?? (implied && `${implied} implies wait_for_all`);
-    const because = `${server} has no quorum until it has seen every other server`;
-    return {
-      fromMs: atMs,
-      toMs,
-      strength: 'stated',
-      phase: 'wait-for-peer',
-      because,
-      server,
-      event,
-      setting,
-    };
   });
 }
 

@@ -1,17 +1,26 @@
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { begunMsOf } from '../evidence/events.ts';
 import type { Run } from '../evidence/run.ts';
+import { diskFailed, drbdDescribers } from '../programs/drbd/story.ts';
+import { heartbeatDescribers } from '../programs/heartbeat/story.ts';
+import { keepalivedDescribers } from '../programs/keepalived/story.ts';
+import { pacemakerDescribers } from '../programs/pacemaker/story.ts';
 import { addressDescribers } from './addresses.ts';
-import { heartbeatDescribers } from './heartbeat.ts';
-import { diskFailed, replicaDescribers } from './replicas.ts';
-import { actionLines, resourceDescribers } from './resources.ts';
+import { replicaDescribers } from './replicas.ts';
+import { actionLines } from './actions.ts';
 import { serverDescribers } from './servers.ts';
 import type { Describer, StoryLine } from './story-line.ts';
 
 const describers = new Map<string, Describer>(
-  [serverDescribers, resourceDescribers, heartbeatDescribers, replicaDescribers, addressDescribers].flatMap(
-    Object.entries<Describer>,
-  ),
+  [
+    serverDescribers,
+    replicaDescribers,
+    addressDescribers,
+    pacemakerDescribers,
+    heartbeatDescribers,
+    keepalivedDescribers,
+    drbdDescribers,
+  ].flatMap(Object.entries<Describer>),
 );
 
 /** Reports from several observers that are this close together are about the same thing. */

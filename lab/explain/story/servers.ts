@@ -2,7 +2,7 @@ import { hasFault, runningServers } from '../../results/state/cluster-state.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
 import { after, before, lastMs, lastTriggerMs, longWaitMs, nextMs } from '../evidence/events.ts';
 import { falseAlarmBefore } from '../evidence/false-alarm.ts';
-import { around, quotesOf } from '../evidence/quotes.ts';
+import { quotesOf } from '../evidence/quotes.ts';
 import type { Run } from '../evidence/run.ts';
 import { citeLines, settingOf } from '../evidence/settings.ts';
 import { nextDownMs, serverAt, servingAt, stateAt } from '../evidence/states.ts';
@@ -150,7 +150,7 @@ function runningHandler(run: Run, node: string, atMs: number): string | undefine
   return `while DRBD runs its handler ${citeLines(run, last.resource ?? '', node) ?? last.resource ?? ''}`;
 }
 
-function stoppedItself(words: (node: string) => string): Describer {
+export function stoppedItself(words: (node: string) => string): Describer {
   return ({ node, atMs, kind }, run) => {
     if (kind === 'kernel-crashed' && before(run, atMs, { kind, node })) return undefined;
     const fromMs = kind === 'log' ? atMs : silentSinceMs(run, atMs);
@@ -178,16 +178,9 @@ export const serverDescribers: Describers = {
     text: `fencing of ${subject} ${timedOut === true ? 'times out' : 'fails'}`,
     category: 'serious',
   }),
-  'fencing-given-up': ({ server }) => ({ text: `Pacemaker gives up fencing ${server}`, category: 'trouble' }),
   'fence-confirmed': fenceConfirmed,
   'kernel-crashed': stoppedItself((node) => `the kernel of ${node} crashes`),
   'halted-itself': stoppedItself((node) => `${node} halts itself`),
   'reset-itself': stoppedItself((node) => `${node} resets itself`),
-  'heard-of-own-fencing': stoppedItself((node) => `Pacemaker on ${node} hears of its own fencing, and exits`),
-  'manager-restarting': ({ node, atMs }, run) => ({
-    text: `heartbeat on ${node} restarts itself`,
-    category: 'trouble',
-    quotes: quotesOf(run, around(atMs, 30_000), { server: node, about: ['heartbeat'] }),
-  }),
   'quorum-lost': quorumLost,
 };

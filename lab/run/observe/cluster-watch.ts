@@ -11,7 +11,7 @@ import {
   type ServerState,
 } from '../../results/state/cluster-state.ts';
 import { isLabAction, loopInWords, rebootsServer, type Loop } from '../../explain/loops/loops.ts';
-import { nextState } from '../../results/state/next-state.ts';
+import { nextState } from '../../explain/history/next-state.ts';
 import { templateOf } from '../../software/log-lines.ts';
 import { reportsTrouble } from '../../software/trouble.ts';
 import { pause } from '../../util/time/wait.ts';

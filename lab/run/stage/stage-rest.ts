@@ -5,7 +5,7 @@ import {
   runningServers,
   type ClusterState,
 } from '../../results/state/cluster-state.ts';
-import { historyOf } from '../../results/state/history.ts';
+import { historyOf } from '../../explain/history/history.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Stage } from '../../scenario.ts';
 import type { Timeouts } from '../../stack.ts';

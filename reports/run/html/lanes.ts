@@ -4,7 +4,7 @@ import { count } from '../../../lab/util/text/counted.ts';
 import { timeLabel, timeTicks } from '../../shared/chart-axis.ts';
 import { overlapsOf } from '../../../lab/results/cluster/overlaps.ts';
 import { defectOf, isActive, stateInWords } from '../../../lab/results/state/cluster-state.ts';
-import { historyOf, periodsOf } from '../../../lab/results/state/history.ts';
+import { historyOf, periodsOf } from '../../../lab/explain/history/history.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { delaySentences, holdingKinds } from '../explain/throughout.ts';
 import { nonBreaking } from '../../shared/page.ts';

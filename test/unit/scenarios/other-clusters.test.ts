@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { scenarioNamed } from '../../../lab/cli/registry.ts';
 import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { initialState } from '../../../lab/results/state/cluster-state.ts';
-import { nextState } from '../../../lab/results/state/next-state.ts';
+import { nextState } from '../../../lab/explain/history/next-state.ts';
 import { drbd, healthy } from '../../fakes/cluster-events.ts';
 import { fakeTargets, fakeStage } from '../../fakes/stage.ts';
 

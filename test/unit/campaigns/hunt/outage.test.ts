@@ -5,7 +5,7 @@ import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
 import { readStepsFile } from '../../../../lab/campaigns/hunt/steps-file.ts';
 import { wasUnavoidable } from '../../../../lab/campaigns/hunt/unavoidable.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
-import { historyOf } from '../../../../lab/results/state/history.ts';
+import { historyOf } from '../../../../lab/explain/history/history.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { judgeRun } from '../../../../lab/run/record/judge-run.ts';
 import { drbd, event } from '../../../fakes/cluster-events.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { schedulerProof } from '../../../../lab/explain/rules/scheduler.ts';
+import { schedulerProof } from '../../../../lab/explain/programs/pacemaker/scheduler.ts';
 import type { Proof } from '../../../../lab/results/cluster/inspection.ts';
 import { event } from '../../../fakes/cluster-events.ts';
 import {

@@ -4,7 +4,7 @@ import { msOf } from '../../../../lab/explain/evidence/settings.ts';
 import { outagesOf } from '../../../../lab/explain/outages.ts';
 import { happeningsOf } from '../../../../lab/explain/story/happenings.ts';
 import { isTrouble } from '../../../../lab/explain/story/story-line.ts';
-import { historyOf } from '../../../../lab/results/state/history.ts';
+import { historyOf } from '../../../../lab/explain/history/history.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { stallSentences } from '../../../../reports/run/stall-sentences.ts';
 import { rowsOf } from '../../../../reports/run/story.ts';

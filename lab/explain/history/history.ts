@@ -1,12 +1,12 @@
-import type { RunRecord } from '../record.ts';
-import type { TimelineEvent } from '../events/timeline.ts';
+import type { RunRecord } from '../../results/record.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import {
   initialState,
   isBehind,
   runningServers,
   type ClusterState,
   type ServerState,
-} from './cluster-state.ts';
+} from '../../results/state/cluster-state.ts';
 import { nextState } from './next-state.ts';
 
 /** An event that changed the state of the cluster, with the states before and after the event. */

@@ -1,10 +1,10 @@
-import type { TimelineEvent } from '../../results/events/timeline.ts';
-import { runningServers } from '../../results/state/cluster-state.ts';
-import type { Claim } from '../claim.ts';
-import { between, lastMs, longWaitMs, nextMs, promotion } from '../evidence/events.ts';
-import type { Run } from '../evidence/run.ts';
-import { during, type Stall } from '../evidence/stall.ts';
-import { stateAt } from '../evidence/states.ts';
+import type { TimelineEvent } from '../../../results/events/timeline.ts';
+import { runningServers } from '../../../results/state/cluster-state.ts';
+import type { Claim } from '../../claim.ts';
+import { between, lastMs, longWaitMs, nextMs, promotion } from '../../evidence/events.ts';
+import type { Run } from '../../evidence/run.ts';
+import { during, type Stall } from '../../evidence/stall.ts';
+import { stateAt } from '../../evidence/states.ts';
 
 /** Returns the event with which DRBD on a server lost its quorum, if it has none just before a moment. */
 export function quorumLossAt(

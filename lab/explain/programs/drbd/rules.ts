@@ -1,15 +1,13 @@
-import { inSeconds } from '../../results/figures.ts';
-import { reasonOf } from '../../software/log-lines.ts';
-import { hasPrimary, isPrimary } from '../../results/state/cluster-state.ts';
-import type { TimelineEvent } from '../../results/events/timeline.ts';
-import type { Claim } from '../claim.ts';
-import { before, between, lastMs, longWaitMs, matches, nextMs, promotion } from '../evidence/events.ts';
-import { wasAwaited, wasRepairedDuring } from '../evidence/progress.ts';
-import { around, quotesOf } from '../evidence/quotes.ts';
-import type { Run } from '../evidence/run.ts';
-import { assignment, citeLines, settingOf } from '../evidence/settings.ts';
-import { atStart, clockErrorMs, during, type Stall } from '../evidence/stall.ts';
-import { nextDownMs, serverAt, stateAt } from '../evidence/states.ts';
+import { inSeconds } from '../../../results/figures.ts';
+import type { TimelineEvent } from '../../../results/events/timeline.ts';
+import type { Claim } from '../../claim.ts';
+import { before, between, lastMs, longWaitMs, matches, nextMs } from '../../evidence/events.ts';
+import { wasAwaited, wasRepairedDuring } from '../../evidence/progress.ts';
+import { around, quotesOf } from '../../evidence/quotes.ts';
+import type { Run } from '../../evidence/run.ts';
+import { assignment, citeLines, settingOf } from '../../evidence/settings.ts';
+import { atStart, clockErrorMs, during, type Stall } from '../../evidence/stall.ts';
+import { nextDownMs, serverAt } from '../../evidence/states.ts';
 import {
   drbdDefaults,
   drbdTimerOf,
@@ -17,9 +15,9 @@ import {
   silenceMsOf,
   slowPeerMsOf,
   type DrbdTimer,
-} from '../../software/drbd/timers.ts';
-import { volumeIn, withoutDevice } from '../../software/drbd/log.ts';
-import { smallerKoCount, workingFenceHandler } from '../../software/drbd/advice.ts';
+} from '../../../software/drbd/timers.ts';
+import { volumeIn } from '../../../software/drbd/log.ts';
+import { smallerKoCount } from '../../../software/drbd/advice.ts';
 
 const cite = (run: Run, name: DrbdTimer): string =>
   settingOf(run, [`drbd.${name}`], String(drbdDefaults[name])) ?? `${name} of DRBD`;
@@ -161,45 +159,6 @@ export function slowHandler(stall: Stall): Claim[] {
       };
     },
   );
-}
-
-/**
- * DRBD logs why it does not become primary. On a secondary, it calls the fence-peer handler only for a
- * promotion.
- */
-export function refusedPromotion(stall: Stall): Claim[] {
-  const refusals = during(stall, { shows: ['promotion-refused', 'fence-handler-broken'] });
-  return refusals.flatMap((event) => {
-    const { node: server = '', atMs: fromMs, shows } = event;
-    const state = serverAt(stall, server, fromMs);
-    const toMs = Math.min(nextMs(stall, fromMs, promotion), nextDownMs(stall, server, fromMs));
-    if (
-      state === undefined ||
-      isPrimary(state) ||
-      hasPrimary(stateAt(stall, fromMs)) ||
-      toMs - fromMs < longWaitMs
-    )
-      return [];
-    const quote = reasonOf(event);
-    const because = `DRBD on ${server} refuses to become primary`;
-    const reason = withoutDevice(quote.text);
-    const claim = {
-      fromMs,
-      toMs,
-      strength: 'stated',
-      because,
-      reason,
-      server,
-      event,
-      quotes: [quote],
-    } as const;
-    if (shows !== 'fence-handler-broken') return claim;
-    return {
-      ...claim,
-      setting: settingOf(stall, ['drbd.fencing']),
-      remedy: { ...workingFenceHandler, set: assignment(stall, 'drbd.fencing', 'dont-care') },
-    };
-  });
 }
 
 /**

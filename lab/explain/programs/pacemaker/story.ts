@@ -1,47 +1,9 @@
-import { inSeconds } from '../../results/figures.ts';
-import { reasonOf } from '../../software/log-lines.ts';
-import { actionInWords, actionsOf, quotesOfAction, type Action } from '../evidence/actions.ts';
-import { before, longWaitMs, managerActivity, nextMs } from '../evidence/events.ts';
-import { holdersClause } from '../evidence/holders.ts';
-import { around, quotesOf } from '../evidence/quotes.ts';
-import type { Run } from '../evidence/run.ts';
-import { settingOf } from '../evidence/settings.ts';
-import { lengthOf } from '../evidence/states.ts';
-import type { Describer, Describers, StoryLine } from './story-line.ts';
-
-/** Tells each start, stop, promotion or demotion that was slow, failed or never ended. */
-export function actionLines(run: Run): StoryLine[] {
-  return actionsOf(run).flatMap((action) => [
-    ...(lengthOf(action) >= longWaitMs ? [beginning(action)] : []),
-    ...(ending(action, run) ?? []),
-  ]);
-}
-
-function beginning({ fromMs, begun, server, operation, resource, end }: Action): StoryLine {
-  const text = `${server} begins to ${operation} ${resource}${end === undefined ? ', which does not end' : ''}`;
-  return { atMs: fromMs, event: begun, text, category: end === undefined ? 'trouble' : 'step', resource };
-}
-
-function ending(action: Action, run: Run): [StoryLine] | undefined {
-  const { toMs: atMs, end: event, resource, hasFailed, isStop } = action;
-  if (hasFailed) {
-    const text = `${actionInWords(action)} ${event?.timedOut === true ? 'times out' : 'fails'}${holdersClause(action, run)}`;
-    return [
-      {
-        atMs,
-        event,
-        text,
-        category: isStop ? 'serious' : 'trouble',
-        resource,
-        quotes: quotesOfAction(action, run),
-      },
-    ];
-  }
-  if (event === undefined || lengthOf(action) < longWaitMs) return undefined;
-  return [
-    { atMs, text: `${actionInWords(action)} ends after ${inSeconds(lengthOf(action))}`, category: 'step' },
-  ];
-}
+import { reasonOf } from '../../../software/log-lines.ts';
+import { before, longWaitMs, managerActivity, nextMs } from '../../evidence/events.ts';
+import { around, quotesOf } from '../../evidence/quotes.ts';
+import { settingOf } from '../../evidence/settings.ts';
+import type { Describer, Describers } from '../../story/story-line.ts';
+import { stoppedItself } from '../../story/servers.ts';
 
 /**
  * A server reports each failed monitor once. The scheduler repeats it with each decision, and is only told if
@@ -88,7 +50,7 @@ const attributeChanged: Describer = ({ atMs, resource = '', server = '', value =
   };
 };
 
-export const resourceDescribers: Describers = {
+export const pacemakerDescribers: Describers = {
   'monitor-result': monitorFailed,
   'monitor-failed': monitorFailed,
   barred,
@@ -114,4 +76,6 @@ export const resourceDescribers: Describers = {
     category: 'step',
     setting: settingOf(run, [`${resource}.failure-timeout`, 'rsc_defaults.failure-timeout']),
   }),
+  'fencing-given-up': ({ server }) => ({ text: `Pacemaker gives up fencing ${server}`, category: 'trouble' }),
+  'heard-of-own-fencing': stoppedItself((node) => `Pacemaker on ${node} hears of its own fencing, and exits`),
 };

@@ -1,12 +1,13 @@
-import { inSeconds } from '../../results/figures.ts';
-import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
-import type { TimelineEvent } from '../../results/events/timeline.ts';
-import { stoppedBy, type Claim } from '../claim.ts';
-import { before, between, hasDrbd, longWaitMs, nextMs } from '../evidence/events.ts';
-import { around, quotesOf } from '../evidence/quotes.ts';
-import { citeLines, settingsOf } from '../evidence/settings.ts';
-import { atStart, during, type Stall } from '../evidence/stall.ts';
-import { lengthOf, serverAt, spansWhere } from '../evidence/states.ts';
+import { inSeconds } from '../../../results/figures.ts';
+import { hasAddress, runningServers } from '../../../results/state/cluster-state.ts';
+import type { TimelineEvent } from '../../../results/events/timeline.ts';
+import { stoppedBy, type Claim } from '../../claim.ts';
+import { before, between, hasDrbd, longWaitMs, nextMs } from '../../evidence/events.ts';
+import { around, quotesOf } from '../../evidence/quotes.ts';
+import { citeLines, settingsOf, assignment } from '../../evidence/settings.ts';
+import { atStart, during, type Stall } from '../../evidence/stall.ts';
+import { lengthOf, serverAt, spansWhere } from '../../evidence/states.ts';
+import { smallerFall } from '../../../software/keepalived/advice.ts';
 
 /** Returns the event with which keepalived on a server entered the FAULT state, if it is in that state. */
 function faultAt(server: string, atMs: number, stall: Stall): TimelineEvent | undefined {
@@ -102,4 +103,42 @@ function lacksMount(node: string, masterMs: number, stall: Stall): boolean {
   if (stall.measurement === undefined)
     return stall.twin?.noDisk !== true && serverAt(stall, node, dueMs)?.mounted === false;
   return hasDrbd(stall) && nextMs(stall, masterMs, { kind: 'mounted', node }) > dueMs;
+}
+
+/**
+ * keepalived gives up the address only after a vrrp_script has failed `fall` times in a row
+ * (keepalived.conf(5)).
+ */
+export function failedCheck(stall: Stall): Claim[] {
+  const check = { shows: 'check-failed', node: stall.holder } as const;
+  const [failure] = between(stall, stall.startMs - longWaitMs, stall.endMs, check).filter(
+    ({ node, atMs }) => nextMs(stall, atMs - 1000, { kind: 'address-removed', node }) < atMs + 2 * longWaitMs,
+  );
+  if (failure === undefined) return [];
+  const { resource = '', node: server = '', atMs, timedOut } = failure;
+  const because = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${server}`;
+  const quotes = quotesOf(stall, around(atMs, longWaitMs), { server, resource });
+  const origin = stoppedBy(failure, { strength: 'stated', because, server, resource, quotes });
+  if (atMs < stall.startMs + 1000 || atStart(stall, { kind: 'address-removed', node: server }).length > 0)
+    return [origin];
+  const valueOf = (name: string): number => Number(stall.settings[`${resource}.${name}`] ?? 1);
+  const fromMs =
+    atMs - 1000 * (valueOf('interval') * valueOf('fall') + (timedOut === true ? valueOf('timeout') : 0));
+  // A script that began to fail only later did not stop the service.
+  if (fromMs > stall.startMs + longWaitMs) return [];
+  const set = valueOf('fall') > 2 ? assignment(stall, `${resource}.fall`, '2') : undefined;
+  return [
+    {
+      ...origin,
+      fromMs,
+      strength: 'seen',
+      phase: 'monitor',
+      because: `keepalived waits until the vrrp_script ${resource} has failed often enough`,
+      setting: settingsOf(stall, [
+        `${resource}.${timedOut === true ? 'timeout' : 'interval'}`,
+        `${resource}.fall`,
+      ]),
+      remedy: set && { ...smallerFall, set },
+    },
+  ];
 }

@@ -1,9 +1,10 @@
-import { isPrimary } from '../../results/state/cluster-state.ts';
-import { after, before, between, lastMs } from '../evidence/events.ts';
-import { serverAt } from '../evidence/states.ts';
-import type { Describer, Describers } from './story-line.ts';
-import { standbyDelay } from '../../software/heartbeat/timers.ts';
-import { scriptsIn, withoutArguments } from '../../software/heartbeat/log.ts';
+import { isPrimary } from '../../../results/state/cluster-state.ts';
+import { after, before, between, lastMs } from '../../evidence/events.ts';
+import { serverAt } from '../../evidence/states.ts';
+import type { Describer, Describers } from '../../story/story-line.ts';
+import { standbyDelay } from '../../../software/heartbeat/timers.ts';
+import { scriptsIn, withoutArguments } from '../../../software/heartbeat/log.ts';
+import { around, quotesOf } from '../../evidence/quotes.ts';
 
 /**
  * Tells how the resources that a server takes over differ from those that its peer has released, or that it
@@ -80,4 +81,9 @@ export const heartbeatDescribers: Describers = {
   'takeover-begun': takeoverBegun,
   'takeover-failed': ({ node }) => ({ text: `${node} gives up its takeover`, category: 'trouble' }),
   'standby-requested': standbyRequested,
+  'manager-restarting': ({ node, atMs }, run) => ({
+    text: `heartbeat on ${node} restarts itself`,
+    category: 'trouble',
+    quotes: quotesOf(run, around(atMs, 30_000), { server: node, about: ['heartbeat'] }),
+  }),
 };

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { serversInWords } from '../../../../lab/results/state/cluster-state.ts';
-import { historyOf } from '../../../../lab/results/state/history.ts';
-import { secondsWithoutSafeServer } from '../../../../lab/results/state/owed-service.ts';
+import { historyOf } from '../../../../lab/explain/history/history.ts';
+import { secondsWithoutSafeServer } from '../../../../lab/explain/history/owed-service.ts';
 import { drbd, event, healthy } from '../../../fakes/cluster-events.ts';
 
 const runOf = (...events: TimelineEvent[]) => ({ events: [...healthy, ...events], faults: [] });

@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../events/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import {
   afterPowerLoss,
   hasFault,
@@ -8,8 +8,8 @@ import {
   type ClusterState,
   type ReplicaState,
   type ServerState,
-} from './cluster-state.ts';
-import { restarts, type FaultEffects } from '../events/fault-effects.ts';
+} from '../../results/state/cluster-state.ts';
+import { restarts, type FaultEffects } from '../../results/events/fault-effects.ts';
 
 type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) => void;
 

@@ -1,10 +1,10 @@
-import type { OutageInspection, Proof, Suspect } from '../../results/cluster/inspection.ts';
-import type { TimelineEvent } from '../../results/events/timeline.ts';
-import { reasonOf } from '../../software/log-lines.ts';
-import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
-import { listed } from '../../util/text/counted.ts';
-import { stoppedBy, type Claim } from '../claim.ts';
-import { actionsOf, quotesOfAction, reasonAmong, restartedMs } from '../evidence/actions.ts';
+import type { OutageInspection, Proof, Suspect } from '../../../results/cluster/inspection.ts';
+import type { TimelineEvent } from '../../../results/events/timeline.ts';
+import { reasonOf } from '../../../software/log-lines.ts';
+import { hasAddress, runningServers } from '../../../results/state/cluster-state.ts';
+import { listed } from '../../../util/text/counted.ts';
+import { stoppedBy, type Claim } from '../../claim.ts';
+import { actionsOf, quotesOfAction, reasonAmong, restartedMs } from '../../evidence/actions.ts';
 import {
   before,
   between,
@@ -14,14 +14,14 @@ import {
   managerActivity,
   nextMs,
   type Pattern,
-} from '../evidence/events.ts';
-import { inspectionsDuring } from '../evidence/inspections.ts';
-import { around, quotesOf } from '../evidence/quotes.ts';
-import { citeLines, settingOf } from '../evidence/settings.ts';
-import { atStart, during, type Stall } from '../evidence/stall.ts';
-import { idleSpans, lengthOf, servingAt, stateAt } from '../evidence/states.ts';
-import { exitReasonOf } from '../../software/pacemaker/log.ts';
-import { cleanupAfterFailure, removalOf } from '../../software/pacemaker/advice.ts';
+} from '../../evidence/events.ts';
+import { inspectionsDuring } from '../../evidence/inspections.ts';
+import { around, quotesOf } from '../../evidence/quotes.ts';
+import { citeLines, settingOf } from '../../evidence/settings.ts';
+import { atStart, during, type Stall } from '../../evidence/stall.ts';
+import { idleSpans, lengthOf, servingAt, stateAt } from '../../evidence/states.ts';
+import { exitReasonOf } from '../../../software/pacemaker/log.ts';
+import { cleanupAfterFailure, removalOf } from '../../../software/pacemaker/advice.ts';
 
 /** The scheduler logs all lines of a decision within this time. */
 const decisionMs = 100;

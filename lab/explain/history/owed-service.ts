@@ -1,5 +1,10 @@
-import type { Stall } from '../clients/stall.ts';
-import { couldServe, isBehind, runningServers, type ClusterState } from './cluster-state.ts';
+import type { Stall } from '../../results/clients/stall.ts';
+import {
+  couldServe,
+  isBehind,
+  runningServers,
+  type ClusterState,
+} from '../../results/state/cluster-state.ts';
 import { blindPeriods, periodsOf, type Period, type StateChange } from './history.ts';
 
 /**
