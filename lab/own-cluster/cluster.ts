@@ -1,11 +1,11 @@
-import type { Cib, Parent } from './formats/cib/read.ts';
-import type { Corosync } from './formats/corosync/read.ts';
-import type { Drbd } from './formats/drbd/read.ts';
-import type { ResourceLine } from './formats/heartbeat/read.ts';
-import type { Export } from './formats/nfs/read.ts';
-import type { Collected } from './input/collect.ts';
-import type { Line, Option, Place, Source, UnreadableError } from './source.ts';
-import type { Keepalived } from './formats/keepalived/read.ts';
+import type { Cib } from './model/cib.ts';
+import type { Corosync } from './model/corosync.ts';
+import type { Drbd } from './model/drbd.ts';
+import type { ResourceLine } from './model/resource.ts';
+import type { Export } from './model/nfs.ts';
+import type { Line, Option, Source, UnreadableError, Place } from './source.ts';
+import type { Keepalived } from './model/keepalived.ts';
+import type { Sighting } from './other-software.ts';
 
 /** A user's cluster, as far as the files describe it. Every value records its file and line. */
 export interface OwnCluster {
@@ -21,12 +21,14 @@ export interface OwnCluster {
   /** What `lab` ignored because it cannot change the result of the audit, with the reason. */
   skipped: Line[];
   /** What `lab` could not check, although it may change the result of the audit. */
-  unchecked: Collected['unchecked'];
-  /** The given files that are not cluster configuration, e.g. logs. */
-  others: Collected['others'];
-  reactorFiles: Collected['reactorFiles'];
-  sightings: Collected['sightings'];
-  secrets?: Collected['secrets'];
+  unchecked: (Line & { remedy?: string })[];
+  /** The files that are not cluster configuration. `content` is e.g. 'a log', or empty if it is unknown. */
+  others: { file: string; content: string }[];
+  /** The files with which drbd-reactor manages a service. */
+  reactorFiles: string[];
+  /** The signs of other software and of data, in all files. */
+  sightings: Sighting[];
+  secrets?: ComparedSecret[] | undefined;
 }
 
 /**
@@ -49,25 +51,10 @@ export interface Configuration {
   nfsConf: Option[];
 }
 
-/** A Pacemaker primitive, an entry in haresources, or a command in a keepalived script. */
-export interface Resource {
-  id: string;
-  /** Such as ocf:heartbeat:IPaddr2, systemd:nfs-server, or heartbeat:drbddisk for haresources. */
-  agent: string;
-  /** The last component of `agent`, e.g. IPaddr2. */
-  type: string;
-  params: Option[];
-  meta: Option[];
-  operations: Option[][];
-  /** The group and the clone that contain it, the innermost first. */
-  parents: Parent[];
-  at: Place;
-  /** What the user's own script, agent or unit does at a start. Absent if it is not among the files. */
-  ownScript?: {
-    file: string;
-    /** What it promotes and mounts, as resources of the agents that would do the same. */
-    storage: Resource[];
-    /** Where lab cannot tell that. */
-    unchecked: (Line & { remedy: string })[];
-  };
+/** Where the servers set one secret, and whether they agree. It does not contain the secret itself. */
+export interface ComparedSecret {
+  name: string;
+  places: { server: string; at: Place }[];
+  differs: boolean;
+  notFoundOn: string[];
 }

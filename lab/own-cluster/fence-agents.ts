@@ -1,4 +1,4 @@
-import type { Resource } from './cluster.ts';
+import type { Resource } from './model/resource.ts';
 import { isOn, valueOf } from './source.ts';
 
 /**

@@ -1,4 +1,5 @@
-import type { Configuration, Resource } from './cluster.ts';
+import type { Configuration } from './cluster.ts';
+import type { Resource } from './model/resource.ts';
 import { fenceMethodOf, type FenceDevice } from './fence-agents.ts';
 import {
   devicesMeantFor,
@@ -6,7 +7,7 @@ import {
   isUnreliableFenceAgent,
   watchdogPropertyOf,
 } from './fencing.ts';
-import { hasPlaceholder } from './input/placeholders.ts';
+import { hasPlaceholder } from './placeholders.ts';
 import { clusterMembersOf } from './nodes.ts';
 import { resourcesOf } from './resources.ts';
 import { valueOf } from './source.ts';

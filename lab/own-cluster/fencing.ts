@@ -1,11 +1,12 @@
-import type { Configuration, Resource } from './cluster.ts';
-import { propertyOf } from './formats/cib/pairs.ts';
-import { sectionsOf } from './formats/corosync/read.ts';
+import type { Configuration } from './cluster.ts';
+import type { Resource } from './model/resource.ts';
+import { propertyOf } from './model/cib.ts';
+import { sectionsOf } from './model/corosync.ts';
 import { corosyncOf } from './nodes.ts';
 import { locationsOf, metaOf, resourcesOf } from './resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
-import { hasPlaceholder } from './input/placeholders.ts';
-import { attribute, descendantsOf, type Element } from './tools/element.ts';
+import { hasPlaceholder } from './placeholders.ts';
+import { attribute, descendantsOf, type Element } from '../util/xml/element.ts';
 import { unlessThrows } from '../util/errors.ts';
 
 export interface Sbd {

@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
 import type { Configuration, OwnCluster } from './cluster.ts';
-import { sectionsOf } from './formats/corosync/read.ts';
-import type { Host } from './formats/drbd/read.ts';
-import { wordsOf } from './formats/heartbeat/read.ts';
+import { sectionsOf } from './model/corosync.ts';
+import type { Host } from './model/drbd.ts';
+import { wordsOf } from './model/heartbeat.ts';
 import { optionOf, valueOf, type Place } from './source.ts';
-import { hasPlaceholder } from './input/placeholders.ts';
+import { hasPlaceholder } from './placeholders.ts';
 import { memoised } from '../util/memoised.ts';
 
 export interface NamedNode {

@@ -1,4 +1,5 @@
 // The software that lab recognises beside a cluster manager, but whose configuration it does not check.
+import type { Place } from './source.ts';
 
 /** What a client of the software uses. It decides how `lab measure` can test it. */
 export type Protocol = 'postgres' | 'mysql' | 'redis' | 'folder' | 'web' | 'other';
@@ -195,4 +196,16 @@ export function measureCommands(protocols: readonly Protocol[]): string[] {
   return [...new Set(specific.length > 0 ? specific : (['other'] as const))].map(
     (protocol) => `lab measure ${targets[protocol]}`,
   );
+}
+
+/** It holds only names and places, because the files may have secrets. */
+export interface Sighting extends Pick<Software, 'name' | 'protocol'> {
+  /**
+   * `copier` copies data elsewhere. `storage` makes disks available in a way that lab does not follow.
+   * With `unknown`, `name` says what a line does, e.g. `names /srv/wiki`.
+   */
+  role: Software['role'] | 'copier' | 'storage' | 'unknown';
+  /** True if the whole file belongs to the software; false if a line names it. */
+  isFile: boolean;
+  at: Place;
 }

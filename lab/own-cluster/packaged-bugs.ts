@@ -1,5 +1,6 @@
 import { basename } from 'node:path/posix';
-import type { Configuration, Resource } from './cluster.ts';
+import type { Configuration } from './cluster.ts';
+import type { Resource } from './model/resource.ts';
 import { managerOf, resourcesOf } from './resources.ts';
 import { sourcesOf, valueOf, type Place } from './source.ts';
 import { isOlderThan, versionOf } from './versions.ts';

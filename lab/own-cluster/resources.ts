@@ -1,13 +1,13 @@
 import { posix } from 'node:path';
-import type { Configuration, Resource } from './cluster.ts';
-import { startsPacemaker, type ResourceLine } from './formats/heartbeat/read.ts';
-import type { Export } from './formats/nfs/read.ts';
+import type { Configuration } from './cluster.ts';
+import type { Resource, Parent, ResourceLine } from './model/resource.ts';
+import { startsPacemaker } from './model/heartbeat.ts';
+import type { Export } from './model/nfs.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from './source.ts';
-import type { Parent } from './formats/cib/read.ts';
 import { groupBy } from '../util/group-by.ts';
 import { memoised } from '../util/memoised.ts';
-import { attribute, descendantsOf, type Element } from './tools/element.ts';
-import type { DrbdResource } from './formats/drbd/read.ts';
+import { attribute, descendantsOf, type Element } from '../util/xml/element.ts';
+import type { DrbdResource } from './model/drbd.ts';
 
 /** The kinds of resources, each with a pattern for the name of its agent, init script or systemd unit. */
 const kinds = {

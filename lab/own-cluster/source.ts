@@ -1,6 +1,38 @@
 import { UsageError } from '../util/errors.ts';
-import type { Kind } from './input/file-kinds.ts';
 import { durationMs } from '../util/time/duration.ts';
+
+/**
+ * `verbatim` files, such as scripts, can be copied to the twin as they are. `versions` files list installed
+ * packages. `nfs-state` is the target of the link /var/lib/nfs.
+ */
+export type Kind =
+  | 'cib'
+  | 'crmsh'
+  | 'pcs'
+  | 'pcs-config'
+  | 'corosync'
+  | 'sbd'
+  | 'ha.cf'
+  | 'haresources'
+  | 'keepalived'
+  | 'drbd'
+  | 'exports'
+  | 'nfs.conf'
+  | 'nfs-variables'
+  | 'nfs-state'
+  | 'hosts'
+  | 'hostname'
+  | 'lvm'
+  | 'fstab'
+  | 'lab.yaml'
+  | 'versions'
+  | 'verbatim';
+
+/** The kinds of files that hold Pacemaker's configuration, the most reliable first. */
+export const pacemakerKinds: readonly Kind[] = ['cib', 'crmsh', 'pcs-config', 'pcs'];
+
+/** The kinds of files that define a cluster. The input must have at least one such file. */
+export const clusterKinds = [...pacemakerKinds, 'ha.cf', 'haresources', 'corosync', 'keepalived', 'drbd'];
 
 /** One of the user's files, with \n as line ending, and with its secrets replaced. */
 export interface Source {
@@ -44,6 +76,9 @@ export interface Line {
   text: string;
   at: Place;
 }
+
+/** What lab could not check, and how the user can change that. */
+export type Unchecked = Line & { remedy: string };
 
 /** Returns the name of the file. For a here-document, that is the file that the script writes. */
 export function nameOf({ file, path = file }: Source): string {

@@ -1,6 +1,6 @@
 import type { Settings } from '../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
-import { attribute, type Element } from '../../lab/own-cluster/tools/element.ts';
+import { attribute, type Element } from '../../lab/util/xml/element.ts';
 import { nfsCib } from '../parts/pacemaker/nfs-cluster.ts';
 import {
   primitive,

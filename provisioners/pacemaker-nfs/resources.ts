@@ -1,7 +1,7 @@
 import { addressOn, clientsOf } from '../../lab/machines/topology.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
-import type { Element } from '../../lab/own-cluster/tools/element.ts';
+import type { Element } from '../../lab/util/xml/element.ts';
 import { nfsCib } from '../parts/pacemaker/nfs-cluster.ts';
 import {
   primitive,

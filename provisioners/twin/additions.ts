@@ -1,25 +1,19 @@
 import { metaAttributes, words } from '../../lab/own-cluster/audit/known-options.ts';
-import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { isSecretName } from '../../lab/util/text/secrets.ts';
 import { isPromotable, kindOf } from '../../lab/own-cluster/resources.ts';
 import { optionOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { operationName, untunableOptions, tunablesOf, withDefault, plainValueSchema } from './tunables.ts';
+import { drbdSections } from '../../lab/own-cluster/formats/drbd/sections.ts';
 
 /** The options of corosync.conf that --set can add to a twin, by section. */
 export const corosyncSections = {
   totem: words(`consensus join token_coefficient hold token_retransmit token_retransmits_before_loss_const
     heartbeat_failures_allowed max_network_delay`),
   quorum: words('two_node wait_for_all auto_tie_breaker last_man_standing'),
-};
-
-/** The options of DRBD 8.4 that --set can add to a twin, by section. */
-export const drbdSections = {
-  net: words('protocol timeout ko-count ping-int ping-timeout after-sb-0pri after-sb-1pri after-sb-2pri'),
-  disk: words('fencing on-io-error disk-timeout resync-rate c-min-rate c-max-rate'),
-  handlers: words('fence-peer unfence-peer'),
-  startup: words('wfc-timeout degr-wfc-timeout'),
 };
 
 export function sectionOf(sections: Record<string, string[]>, name: string): string | undefined {

@@ -1,11 +1,12 @@
-import type { OwnCluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
+import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { readHaresources } from '../../lab/own-cluster/formats/heartbeat/read.ts';
 import { readExports } from '../../lab/own-cluster/formats/nfs/read.ts';
 import { exportsOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import type { Source } from '../../lab/own-cluster/source.ts';
-import { childrenOf, element } from '../../lab/own-cluster/tools/element.ts';
+import { childrenOf, element } from '../../lab/util/xml/element.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
-import { setAgent } from '../parts/pacemaker/pacemaker-cib.ts';
+import { setAgent } from '../../lab/own-cluster/model/cib.ts';
 import type { Input } from './input.ts';
 import { setPairs } from './pacemaker/pairs.ts';
 

@@ -1,4 +1,5 @@
-import type { OwnCluster, Resource } from '../../lab/own-cluster/cluster.ts';
+import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { kindOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, type Input } from './input.ts';

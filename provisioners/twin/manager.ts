@@ -1,4 +1,4 @@
-import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Ending } from '../../lab/results/phases.ts';
 import type { LiveSettings, Secrets, Settings } from '../../lab/stack.ts';

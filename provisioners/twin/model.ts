@@ -1,5 +1,5 @@
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
-import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { kindOf, isBelow, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { placeText, valueOf } from '../../lab/own-cluster/source.ts';
 import type { PhaseName } from '../../lab/results/phases.ts';

@@ -1,6 +1,7 @@
 import { isIP, isIPv4 } from 'node:net';
-import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
-import { sectionsOf } from '../../lab/own-cluster/formats/corosync/read.ts';
+import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
+import { sectionsOf } from '../../lab/own-cluster/model/corosync.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { unreadable, valueOf, type Place } from '../../lab/own-cluster/source.ts';
 import { resolved } from './hosts-file.ts';

@@ -1,8 +1,8 @@
 import { isIPv4 } from 'node:net';
-import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { quorumDeviceOf } from '../../lab/own-cluster/fencing.ts';
-import { sectionsOf } from '../../lab/own-cluster/formats/corosync/read.ts';
-import { wordsOf } from '../../lab/own-cluster/formats/heartbeat/read.ts';
+import { sectionsOf } from '../../lab/own-cluster/model/corosync.ts';
+import { wordsOf } from '../../lab/own-cluster/model/heartbeat.ts';
 import { hostEntriesOf } from '../../lab/own-cluster/formats/hosts.ts';
 import { corosyncOf } from '../../lab/own-cluster/nodes.ts';
 import { resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';

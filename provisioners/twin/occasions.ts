@@ -1,5 +1,5 @@
 // The usual occasions on which a stand-in can decide a verdict.
-import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import type { Occasion } from '../../lab/results/cluster/twin-facts.ts';
 
 export const always: Occasion = {};

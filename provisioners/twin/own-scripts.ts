@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path/posix';
-import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { kindOf, resourcesOf, isInNoClone } from '../../lab/own-cluster/resources.ts';
 import { linesOf, statementsOf, uncommented, type Source } from '../../lab/own-cluster/source.ts';
 import type { Script } from '../../lab/results/cluster/twin-facts.ts';

@@ -1,4 +1,4 @@
-import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 
 /**
  * What twins run for real, beside the services in services/twin-services.ts. Everything else gets a stand-in,

@@ -1,12 +1,11 @@
 import { isIP } from 'node:net';
 import { basename } from 'node:path/posix';
 import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
-import { sectionsOf } from '../../lab/own-cluster/formats/corosync/read.ts';
-import { pacemakerKinds } from '../../lab/own-cluster/input/file-kinds.ts';
-import { unicastServers } from '../../lab/own-cluster/formats/keepalived/read.ts';
+import { sectionsOf } from '../../lab/own-cluster/model/corosync.ts';
+import { unicastServers } from '../../lab/own-cluster/model/keepalived.ts';
 import { managerOf } from '../../lab/own-cluster/resources.ts';
 import { isSameNode, nodeLists, shortName } from '../../lab/own-cluster/nodes.ts';
-import { firstLineOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
+import { pacemakerKinds, firstLineOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { always } from './occasions.ts';
 

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path/posix';
 import { translateTo84 } from '../../lab/own-cluster/formats/drbd/dialects.ts';
 import { drbdConf, joinDrbdFiles } from '../../lab/own-cluster/formats/drbd/includes.ts';
-import type { DrbdResource } from '../../lab/own-cluster/formats/drbd/read.ts';
+import type { DrbdResource } from '../../lab/own-cluster/model/drbd.ts';
 import type { PlanSection, PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';

@@ -1,5 +1,6 @@
-import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
-import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd/read.ts';
+import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
+import type { DrbdResource, Volume } from '../../lab/own-cluster/model/drbd.ts';
 import {
   allMountsOf,
   ownerOf,

@@ -1,4 +1,5 @@
-import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import {
   statementsOf,
   valueOf,
@@ -11,11 +12,12 @@ import type { SettingLine, Statement } from '../../lab/results/cluster/twin-fact
 import type { Settings } from '../../lab/stack.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { memoised } from '../../lab/util/memoised.ts';
-import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
-import { editCorosync } from '../../lab/own-cluster/patch/languages/corosync.ts';
-import { editDrbd } from '../../lab/own-cluster/patch/languages/drbd.ts';
-import { editKeepalived } from '../../lab/own-cluster/patch/languages/keepalived.ts';
-import { spliced, type Splice } from '../../lab/own-cluster/patch/languages/splice.ts';
+import { addedOptions, corosyncSections, sectionOf } from './additions.ts';
+import { drbdSections } from '../../lab/own-cluster/formats/drbd/sections.ts';
+import { editCorosync } from '../../lab/own-cluster/formats/corosync/edit.ts';
+import { editDrbd } from '../../lab/own-cluster/formats/drbd/edit.ts';
+import { editKeepalived } from '../../lab/own-cluster/formats/keepalived/edit.ts';
+import { spliced, type Splice } from '../../lab/own-cluster/formats/splice.ts';
 import { hasSeveralValues, tunablesOf, type Tunable } from './tunables.ts';
 
 /**

@@ -1,6 +1,6 @@
 // Runs the portblock of a patch with the packaged agents, action by action as Pacemaker does.
 import { expect } from 'chai';
-import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { portblockCopyCommands } from '../../provisioners/parts/pacemaker/portblock-agent.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../lab/own-cluster/read/read-cluster.ts';
 
 export const examples = [
   'heartbeat-mariadb',

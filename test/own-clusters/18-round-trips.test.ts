@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
-import type { Element } from '../../lab/own-cluster/tools/element.ts';
+import { readCluster } from '../../lab/own-cluster/read/read-cluster.ts';
+import type { Element } from '../../lab/util/xml/element.ts';
 import { inSandbox } from '../../lab/own-cluster/tools/sandbox.ts';
 import { folderWith, sandbox, tools } from './files.ts';
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, symlinkSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../lab/own-cluster/read/read-cluster.ts';
 import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
 import { silent } from '../../lab/util/progress.ts';

@@ -3,7 +3,7 @@ import { execSync } from 'node:child_process';
 import { expect } from 'chai';
 import { runLab } from '../unit/cli/run-lab.ts';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../lab/own-cluster/read/read-cluster.ts';
 import type { Plan } from '../../lab/stack/plans/plan.ts';
 import { cellsOf } from '../../lab/stack/settings-grid.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../lab/own-cluster/read/read-cluster.ts';
 import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
 import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import type { Settings } from '../../lab/stack.ts';

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
-import { xmlOf } from '../../lab/own-cluster/tools/element.ts';
+import { xmlOf } from '../../lab/util/xml/element.ts';
 import { inSandbox } from '../../lab/own-cluster/tools/sandbox.ts';
 import { correctionCommands } from '../../provisioners/twin/correction-commands.ts';
 import type { FileChange } from '../../lab/own-cluster/patch/change.ts';

@@ -35,6 +35,8 @@ describe('the rules about imports', () => {
     ['lab/real-cluster/conclude.ts', importing('../faults/halt.ts'), 'may not import lab/faults/halt.ts'],
     ['lab/run/writers/writer.ts', importing('../run-once.ts'), 'may not import lab/run/run-once.ts'],
     ['lab/new-file.ts', importing('./util/time/wait.ts'), 'may not import lab/util/time/wait.ts'],
+    ['lab/own-cluster/formats/nfs/read.ts', importing('../../input/collect.ts'), 'see layers'],
+    ['lab/own-cluster/model/cib.ts', importing('../formats/cib/read.ts'), 'see layers'],
     ['lab/cli/main.ts', importing('../../test/golden.ts'), 'may not import test/golden.ts'],
     ['lab/faults/halt.ts', "export const load = () => import('./x.ts');\n", 'calls import()'],
     ['lab/results/record.ts', "export * from './stall.ts';\n", 'is a barrel'],

@@ -108,6 +108,23 @@ export const mayImport: Readonly<Record<string, string>> = {
     'lab/store lab/util lab/campaigns/scheduler lab/campaigns/workers',
   reports: 'lab/advice lab/explain lab/own-cluster/audit lab/results lab/results/state lab/software lab/util',
 };
+
+/**
+ * The layers within a folder, the lowest first. A layer imports only from itself and from lower ones. The
+ * files of the folder that are in none of them are below all.
+ */
+const layers: Readonly<Record<string, string>> = {
+  'lab/own-cluster': 'tools shell formats input read audit patch',
+};
+
+function pointsUpward(file: string, imported: string): boolean {
+  return Object.entries(layers).some(([folder, names]) => {
+    const rankOf = (path: string): number =>
+      names.split(' ').findIndex((name) => path.startsWith(`${folder}/${name}/`));
+    return file.startsWith(`${folder}/`) && rankOf(imported) > rankOf(file);
+  });
+}
+
 const places = [...Object.keys(mayImport), 'lab/cli', 'test', 'bench'].sort((a, b) => b.length - a.length);
 
 /** Returns the entry of the table that a path belongs to: the longest one that leads to it. */
@@ -125,10 +142,11 @@ function isAllowed(from: string | undefined, to: string | undefined): boolean {
 /** Returns the rules about imports that a source file breaks. Its path starts at the root of the project. */
 export function brokenImportRules(file: string, source: string): string[] {
   const from = placeOf(file);
-  const broken = importsIn(source)
-    .map(({ path }) => posix.join(posix.dirname(file), path))
-    .filter((imported) => !isAllowed(from, placeOf(imported)))
-    .map((imported) => `${file} may not import ${imported} (see mayImport)`);
+  const broken = importsIn(source).flatMap(({ path }) => {
+    const imported = posix.join(posix.dirname(file), path);
+    if (!isAllowed(from, placeOf(imported))) return `${file} may not import ${imported} (see mayImport)`;
+    return pointsUpward(file, imported) ? `${file} may not import ${imported} (see layers)` : [];
+  });
   if (file !== 'index.ts' && /^export (?:type )?(?:\*|\{[^}]*\} from )/m.test(source))
     broken.push(`${file} is a barrel; import from the file that defines a name`);
   const mayLoadLate = from === 'lab/cli' || from === 'test' || from === 'bench';

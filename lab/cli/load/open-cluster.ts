@@ -4,7 +4,7 @@ import { cacheFolder } from '../../machines/host/folders.ts';
 import { thisHost } from '../../machines/host/programs.ts';
 import type { OwnCluster } from '../../own-cluster/cluster.ts';
 import type { Collected } from '../../own-cluster/input/collect.ts';
-import { readCluster } from '../../own-cluster/read-cluster.ts';
+import { readCluster } from '../../own-cluster/read/read-cluster.ts';
 import { toolsIn, type Tools } from '../../own-cluster/tools/sandbox.ts';
 import { ensureTools } from '../../own-cluster/tools/build.ts';
 import type { CliContext } from '../program.ts';

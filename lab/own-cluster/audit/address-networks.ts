@@ -1,8 +1,9 @@
 import { BlockList, isIP, isIPv4 } from 'node:net';
-import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
-import { wordsOf } from '../formats/heartbeat/read.ts';
+import type { Configuration, OwnCluster } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
+import { wordsOf } from '../model/heartbeat.ts';
 import { hostEntriesOf } from '../formats/hosts.ts';
-import { hasPlaceholder } from '../input/placeholders.ts';
+import { hasPlaceholder } from '../placeholders.ts';
 import { clusterMembersOf, corosyncOf, nodeLists, shortName } from '../nodes.ts';
 import { managerOf, resourcesOf } from '../resources.ts';
 import { valueOf, type Line } from '../source.ts';

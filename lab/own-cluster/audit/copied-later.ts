@@ -2,12 +2,12 @@
 import { basename } from 'node:path/posix';
 import { listed } from '../../util/text/counted.ts';
 import type { Configuration, OwnCluster } from '../cluster.ts';
-import { unicastServers } from '../formats/keepalived/read.ts';
+import { unicastServers } from '../model/keepalived.ts';
 import { notData } from '../input/sightings.ts';
 import { nodeLists } from '../nodes.ts';
 import { copyingDaemon } from '../other-software.ts';
 import { exportsOf, isBelow, managerOf, resourcesOf, writableExports } from '../resources.ts';
-import { argumentsOf } from '../shell/command.ts';
+import { argumentsOf } from '../model/shell-command.ts';
 import { followWithHelpers } from '../shell/with-helpers.ts';
 import { firstLineOf, linesOf, sourcesOf, statementsOf, valueOf, type Place } from '../source.ts';
 import { hasStorage } from './data/unknown-data.ts';

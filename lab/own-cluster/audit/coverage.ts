@@ -1,10 +1,10 @@
-import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
-import { startsPacemaker, wordsOf } from '../formats/heartbeat/read.ts';
+import type { Configuration, OwnCluster } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
+import { startsPacemaker, wordsOf } from '../model/heartbeat.ts';
 import { include } from '../formats/keepalived/includes.ts';
-import { clusterKinds } from '../input/file-kinds.ts';
 import { collectHint } from '../input/no-configuration.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf, scriptedBy } from '../resources.ts';
-import { firstLineOf, valueOf, type Line } from '../source.ts';
+import { clusterKinds, firstLineOf, valueOf, type Line } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
 import { asSentence } from '../../util/text/sentence.ts';
 import { isWitness } from '../nodes.ts';

@@ -1,5 +1,5 @@
 import type { Configuration } from '../cluster.ts';
-import type { Host } from '../formats/drbd/read.ts';
+import type { Host } from '../model/drbd.ts';
 import { membersOn, clusterMembersOf } from '../nodes.ts';
 import { drbdResourceOf, writableExports, metaOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';

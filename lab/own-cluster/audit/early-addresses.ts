@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net';
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { kindOf, movingWith, resourcesOf, type ResourceKind } from '../resources.ts';
 import { valueOf } from '../source.ts';
 import type { Answers } from './ask/answers.ts';

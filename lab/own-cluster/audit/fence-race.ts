@@ -1,4 +1,5 @@
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { safeHeadStartSeconds, usualDeviceSeconds } from '../fence-agents.ts';
 import {
   delaySecondsFor,
@@ -9,11 +10,11 @@ import {
   priorityDelayOf,
   quorumDeviceOf,
 } from '../fencing.ts';
-import { hasPlaceholder } from '../input/placeholders.ts';
+import { hasPlaceholder } from '../placeholders.ts';
 import { clusterMembersOf, corosyncOf } from '../nodes.ts';
 import { locationsOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, secondsOf, valueOf } from '../source.ts';
-import { attribute } from '../tools/element.ts';
+import { attribute } from '../../util/xml/element.ts';
 import { isOlderThan } from '../versions.ts';
 import { unfenceable } from './fencing.ts';
 import { finding, type Rule } from './finding.ts';

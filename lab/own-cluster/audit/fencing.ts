@@ -10,8 +10,8 @@ import {
   defaultWatchdogSeconds,
   watchdogPropertyOf,
 } from '../fencing.ts';
-import { propertyOf } from '../formats/cib/pairs.ts';
-import { hasPlaceholder } from '../input/placeholders.ts';
+import { propertyOf } from '../model/cib.ts';
+import { hasPlaceholder } from '../placeholders.ts';
 import { clusterMembersOf, corosyncOf, nodeLists } from '../nodes.ts';
 import { metaOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, secondsOf, valueOf } from '../source.ts';

@@ -1,5 +1,5 @@
 import type { Configuration, OwnCluster } from '../cluster.ts';
-import { maskPlaceholders } from '../input/placeholders.ts';
+import { maskPlaceholders } from '../placeholders.ts';
 import type { Place } from '../source.ts';
 import type { Answers } from './ask/answers.ts';
 import type { FindingId } from './catalogue.ts';

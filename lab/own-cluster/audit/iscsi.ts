@@ -1,6 +1,7 @@
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { resourcesOf } from '../resources.ts';
-import { hasPlaceholder } from '../input/placeholders.ts';
+import { hasPlaceholder } from '../placeholders.ts';
 import { optionOf, valueOf } from '../source.ts';
 import { earlyAddresses, type DataService, type EarlyAddress } from './early-addresses.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';

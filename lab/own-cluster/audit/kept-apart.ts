@@ -1,6 +1,7 @@
 // Recognises the constraints with which the user plainly keeps something away from the service.
-import type { Configuration, Resource } from '../cluster.ts';
-import type { Separation } from '../formats/cib/constraints.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
+import type { Separation } from '../model/cib.ts';
 import { bans } from '../fencing.ts';
 import { clusterMembersOf } from '../nodes.ts';
 import {
@@ -11,7 +12,7 @@ import {
   resourcesOf,
   serviceKinds,
 } from '../resources.ts';
-import { attribute } from '../tools/element.ts';
+import { attribute } from '../../util/xml/element.ts';
 import { keepsData } from './data/keeps-data.ts';
 
 const isAddress = (resource: Resource): boolean => kindOf(resource) === 'address';

@@ -2,7 +2,7 @@ import { closest, distance } from 'fastest-levenshtein';
 import { kindOf } from '../resources.ts';
 import type { Option } from '../source.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
-import { hasPlaceholder } from '../input/placeholders.ts';
+import { hasPlaceholder } from '../placeholders.ts';
 
 /**
  * Option names that no tool can list, and the rule that finds misspelt ones. Sources: Pacemaker Explained 1.1

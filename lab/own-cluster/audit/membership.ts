@@ -1,7 +1,7 @@
 import type { Configuration } from '../cluster.ts';
-import { startsPacemaker, wordsOf } from '../formats/heartbeat/read.ts';
-import { hasPlaceholder } from '../input/placeholders.ts';
-import type { Host } from '../formats/drbd/read.ts';
+import { startsPacemaker, wordsOf } from '../model/heartbeat.ts';
+import { hasPlaceholder } from '../placeholders.ts';
+import type { Host } from '../model/drbd.ts';
 import { corosyncNodes, membersOn, isSameNode, clusterMembersOf, shortName } from '../nodes.ts';
 import { optionOf, placeText, firstLineOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';

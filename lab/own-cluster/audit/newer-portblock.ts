@@ -1,5 +1,6 @@
 // Finds parameters with which portblock leaves the port closed since resource-agents 4.17. Twins have older agents.
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { debianReleaseOf, packaged, usePortblockCopy } from '../packaged-bugs.ts';
 import { isBelow, kindOf, movingWith } from '../resources.ts';
 import { isOn, valueOf } from '../source.ts';

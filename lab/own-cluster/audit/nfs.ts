@@ -1,4 +1,5 @@
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import {
   allMountsOf,
   ownerOf,

@@ -1,9 +1,8 @@
 import type { Configuration } from '../cluster.ts';
 import { fenceOutcomeOf } from '../fence-outcome.ts';
 import { fencingLevelsOf, isFencingUnknown, isStopped, watchdogPropertyOf } from '../fencing.ts';
-import { propertyOf } from '../formats/cib/pairs.ts';
-import type { Cib } from '../formats/cib/read.ts';
-import { startsPacemaker, wordsOf } from '../formats/heartbeat/read.ts';
+import { propertyOf, type Cib } from '../model/cib.ts';
+import { startsPacemaker, wordsOf } from '../model/heartbeat.ts';
 import { collectHint } from '../input/no-configuration.ts';
 import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, isOff, optionOf, type Place } from '../source.ts';

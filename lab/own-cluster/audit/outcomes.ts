@@ -1,4 +1,5 @@
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { fenceOutcomeOf, isHypervisorAgent, type FenceOutcome } from '../fence-outcome.ts';
 import { isFencingOff, isFencingUnknown, watchdogPropertyOf } from '../fencing.ts';
 import { clusterMembersOf, hasUnknownMembers } from '../nodes.ts';

@@ -1,7 +1,8 @@
 // Finds a place for a new folder on a service's disk. In the data directory of a database, a folder breaks the
 // backups; in an export, clients can read and delete it. So a place needs evidence that nothing else uses it.
 import { posix } from 'node:path';
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import {
   exportsOf,
   isBelow,

@@ -1,11 +1,12 @@
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { fenceOutcomeOf } from '../fence-outcome.ts';
 import { isFencingOff } from '../fencing.ts';
-import { sectionsOf, type Section } from '../formats/corosync/read.ts';
+import { sectionsOf, type Section } from '../model/corosync.ts';
 import { corosyncOf, nodeLists } from '../nodes.ts';
 import { kindOf, locationsOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf, type Option } from '../source.ts';
-import type { Element } from '../tools/element.ts';
+import type { Element } from '../../util/xml/element.ts';
 import { unfenceable } from './fencing.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 

@@ -1,6 +1,7 @@
-import type { Configuration, Resource } from '../cluster.ts';
-import { sectionsOf } from '../formats/corosync/read.ts';
-import { hasPlaceholder } from '../input/placeholders.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
+import { sectionsOf } from '../model/corosync.ts';
+import { hasPlaceholder } from '../placeholders.ts';
 import { membersOf, metaOf, outermostOf } from '../resources.ts';
 import { linesOf, placeText, valueOf, type Place, type Source } from '../source.ts';
 import { isOlderThan, versionOf } from '../versions.ts';

@@ -19,7 +19,8 @@ import { deviceUsersOf, traceDevice } from './data/chain.ts';
 import { unreadScriptsAmong } from './data/keeps-data.ts';
 import { deviceOf } from './data/devices.ts';
 import { drbdOptionLists } from './replication.ts';
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import type { Answers } from './ask/answers.ts';
 import { memoised } from '../../util/memoised.ts';
 

@@ -1,9 +1,10 @@
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { bans } from '../fencing.ts';
 import { clusterMembersOf } from '../nodes.ts';
 import { locationsOf, membersOf, metaOf } from '../resources.ts';
 import { isOn, wordPattern, linesOf, type Line } from '../source.ts';
-import { attribute, descendantsOf, type Element } from '../tools/element.ts';
+import { attribute, descendantsOf, type Element } from '../../util/xml/element.ts';
 import { listed } from '../../util/text/counted.ts';
 import { separationsOf } from './kept-apart.ts';
 

@@ -1,6 +1,7 @@
-import type { Configuration, Resource } from '../cluster.ts';
-import { hasPlaceholder } from '../input/placeholders.ts';
-import { wordsOf } from '../formats/heartbeat/read.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
+import { hasPlaceholder } from '../placeholders.ts';
+import { wordsOf } from '../model/heartbeat.ts';
 import {
   isPromotable,
   kindOf,
@@ -14,7 +15,7 @@ import {
   serviceKinds,
 } from '../resources.ts';
 import { isOff, isOn, optionOf, valueOf } from '../source.ts';
-import { attribute, descendantsOf } from '../tools/element.ts';
+import { attribute, descendantsOf } from '../../util/xml/element.ts';
 import { listed } from '../../util/text/counted.ts';
 import { servicesOf, type Simulation } from './ask/answers.ts';
 import { canFailOver, outcomeOf, resourcesIn } from './ask/outcome.ts';

@@ -1,4 +1,5 @@
-import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
+import type { Configuration, OwnCluster } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { fenceOutcomeOf, isHypervisorAgent, needsMachineName } from '../fence-outcome.ts';
 import { isFencingOff, isSbdDevice, isUnreliableFenceAgent, sbdOf } from '../fencing.ts';
 import { clusterMembersOf } from '../nodes.ts';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix';
 import type { Configuration, OwnCluster } from '../cluster.ts';
-import { isNeverConfiguration } from '../input/file-kinds.ts';
+import { isNeverConfiguration } from '../file-names.ts';
 import { exportsOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, type Source } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';

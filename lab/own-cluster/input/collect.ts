@@ -3,12 +3,13 @@ import { decodeText } from '../../util/input/decode-text.ts';
 import { count } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { withPlainSpaces } from '../formats/keepalived/blocks.ts';
+import { withPlainSpaces } from '../formats/keepalived/syntax.ts';
 import { joinKeepalived } from '../formats/keepalived/includes.ts';
-import { firstLineOf, unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
-import { byServer } from '../choose-sources.ts';
+import { firstLineOf, unreadable, clusterKinds, type Source } from '../source.ts';
+import { byServer } from './choose-sources.ts';
 import { linesInOtherEncoding } from './other-encoding.ts';
-import { compareSecrets, type ComparedSecret } from './compare-secrets.ts';
+import { compareSecrets } from './compare-secrets.ts';
+import type { ComparedSecret, OwnCluster } from '../cluster.ts';
 import { ensureWithinLimit } from '../limits.ts';
 import { checkpoint } from '../../util/time/checkpoint.ts';
 import { entriesOf, hasMoreFilesThan } from './entries.ts';
@@ -16,15 +17,14 @@ import {
   embeds,
   isCandidate,
   isNotesFile,
-  isNeverConfiguration,
   isReactorPromoter,
-  kindByPath,
   kindOf,
-  clusterKinds,
   reportPath,
   describeOtherFile,
 } from './file-kinds.ts';
-import { maskFor, withoutSecretsOfScript, type Mask } from './file-secrets.ts';
+import { isNeverConfiguration, kindByPath } from '../file-names.ts';
+import { maskFor, type Mask } from './file-secrets.ts';
+import { withoutSecretsOfScript } from '../shell/expansions.ts';
 import {
   filledIn,
   isTaskFile,
@@ -35,26 +35,14 @@ import {
 } from './ansible.ts';
 import { followSetupScripts, kindOfCommands, kindOfScript } from './script-gaps.ts';
 import { collectHint, noConfiguration } from './no-configuration.ts';
-import { isProcessList, sightingsIn, type Sighting } from './sightings.ts';
+import { isProcessList, sightingsIn } from './sightings.ts';
+import type { Sighting } from '../other-software.ts';
 import { commandsInTranscript } from '../shell/transcript.ts';
 import { partsOf, type Part } from '../shell/written-files.ts';
 
-export interface Collected {
+/** The files of a cluster, sorted by their kind but not yet parsed. */
+export interface Collected extends Omit<OwnCluster, 'configurations' | 'placeholders' | 'skipped'> {
   sources: Source[];
-  /**
-   * Files that are not cluster configuration. `content` describes the file, e.g. 'a log'; it is empty if the
-   * type is unknown.
-   */
-  others: { file: string; content: string }[];
-  /** Parts of the configuration that affect the cluster, but that lab cannot check from these files. */
-  unchecked: (Line & { remedy?: string })[];
-  /** Files that are named like a configuration file, but are empty, binary, or a broken link. */
-  unread: UnreadableError[];
-  /** The files with which drbd-reactor manages a service. */
-  reactorFiles: string[];
-  /** The signs of other software and of data, in all files. */
-  sightings: Sighting[];
-  secrets?: ComparedSecret[] | undefined;
 }
 
 const limits = { files: 200_000, fileMib: 8, totalMib: 256 };

@@ -1,22 +1,16 @@
 import { groupBy } from '../../util/group-by.ts';
 import { secretStandIn } from '../../util/text/secrets.ts';
 import { joinDrbdFiles } from '../formats/drbd/includes.ts';
-import { entriesOf, parametersOf, parameterUse } from '../formats/keepalived/blocks.ts';
+import { parametersOf, parameterUse } from '../formats/keepalived/syntax.ts';
+import { entriesOf } from '../model/keepalived.ts';
 import { joinKeepalived } from '../formats/keepalived/includes.ts';
 import { readKeepalived } from '../formats/keepalived/read.ts';
-import { UnreadableError, sourcesOf, valueOf, type Option, type Place, type Source } from '../source.ts';
+import { UnreadableError, sourcesOf, valueOf, type Option, type Source } from '../source.ts';
 import { kindOf } from './file-kinds.ts';
 import type { ServerFile } from './read-server.ts';
+import type { ComparedSecret } from '../cluster.ts';
 
 type OriginalFile = Pick<ServerFile, 'path' | 'original'>;
-
-/** Where the servers set one secret, and whether they agree. It does not contain the secret itself. */
-export interface ComparedSecret {
-  name: string;
-  places: { server: string; at: Place }[];
-  differs: boolean;
-  notFoundOn: string[];
-}
 
 export function compareSecrets(servers: Map<string, OriginalFile[]>): ComparedSecret[] {
   const secrets = [...servers].flatMap(([server, files]) =>

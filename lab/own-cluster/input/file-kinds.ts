@@ -1,37 +1,8 @@
 import { basename } from 'node:path/posix';
 import { distance } from 'fastest-levenshtein';
 import { isNotes } from './notes.ts';
-
-/**
- * `verbatim` files, such as scripts, can be copied to the twin as they are. `versions` files list installed
- * packages. `nfs-state` is the target of the link /var/lib/nfs.
- */
-export type Kind = (typeof kindsByPath)[number][1] | 'pcs' | 'pcs-config' | 'verbatim' | 'nfs-state';
-
-/** The kinds of files that hold Pacemaker's configuration, the most reliable first. */
-export const pacemakerKinds: readonly Kind[] = ['cib', 'crmsh', 'pcs-config', 'pcs'];
-/** The kinds of files that define a cluster. The input must have at least one such file. */
-export const clusterKinds = [...pacemakerKinds, 'ha.cf', 'haresources', 'corosync', 'keepalived', 'drbd'];
-
-const kindsByPath = [
-  [/\/ha\.cf$/, 'ha.cf'],
-  [/\/haresources$/, 'haresources'],
-  [/\/corosync\.conf$/, 'corosync'],
-  [/(?<!bin|\.d)\/sbd(?:\.txt)?$/, 'sbd'],
-  [/\/keepalived\.conf$/, 'keepalived'],
-  [/\/drbd\.conf$|\.res$|\/global_common\.conf$|\/drbd\.d\/.*\.conf$/, 'drbd'],
-  [/\/(?:cib\.xml|pcs_cluster_cib|cibadmin_[-\w]*)$/, 'cib'],
-  [/\/(?:cib\.txt|configure_show\.txt|crm_configure_show)$|\.crm$/, 'crmsh'],
-  [/(?<!\/proc\/fs\/nfsd?)[/.]exports$/, 'exports'],
-  [/(?<!\.d)\/nfs\.conf(?:\.d\/.*\.conf)?$/, 'nfs.conf'],
-  [/\/sysconfig\/nfs$/, 'nfs-variables'],
-  [/\/etc\/hosts$|^\/hosts$/, 'hosts'],
-  [/\/lvm(?:local)?\.conf$/, 'lvm'],
-  [/\/fstab$/, 'fstab'],
-  [/\/etc\/hostname$/, 'hostname'],
-  [/^\/lab\.yaml$/, 'lab.yaml'],
-  [/\/(?:sysinfo\.txt|installed-rpms|installed-debs|packages\.txt|proc\/drbd|os-release)$/, 'versions'],
-] as const;
+import { pacemakerKinds, clusterKinds, type Kind } from '../source.ts';
+import { pathToMatch, isNeverConfiguration, kindByPath } from '../file-names.ts';
 
 /**
  * Matches the files that are copied to the twin: the user's own agents, handlers and units, and the
@@ -63,36 +34,10 @@ const kindsByContent: readonly (readonly [RegExp, Kind])[] = [
 ];
 
 /**
- * Matches files that are never used as configuration: keys, notes, logs, backups, hidden files, and
- * heartbeat's own scripts.
- */
-const neverConfiguration =
-  /\/(?:authkeys?|debian\.cnf|readme[^/]*|shellfuncs|harc|messages|syslog|ha-log|ha-debug)$|\/rc\.d\/|\.(?:md|html|log|key|pem|deb|ts|raw|sig|bak|old|orig|example|dpkg-\w+|rpm\w*)$|~$|\/\.[^/]*$/;
-
-/** Matches the folders of other programs, whose files are often named after a package, e.g. drbd.conf. */
-const ofOtherProgram =
-  /\/(?:modules-load|modprobe|depmod|sysctl|tmpfiles|sysusers|logrotate|rsyslog|cron|sudoers|limits|dracut\.conf|ld\.so\.conf|[^/]+\.service)\.d\/[^/]+$|\/etc\/(?:init|dbus-1\/system\.d)\/[^/]+$/;
-
-/**
  * Matches a path that identifies a sosreport or crm report. Such a report has thousands of files, so only
  * known file names are used.
  */
 export const reportPath = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
-
-/**
- * Returns the path that the patterns are matched against. A template such as ha.cf.j2 counts as the file that
- * it generates.
- */
-export const pathToMatch = (file: string): string =>
-  `/${file.toLowerCase().replace(/\.(?:j2|erb|tm?pl|template)$/, '')}`;
-
-export const isNeverConfiguration = (file: string): boolean => neverConfiguration.test(pathToMatch(file));
-
-export function kindByPath(file: string): Kind | undefined {
-  const path = pathToMatch(file);
-  if (neverConfiguration.test(path) || ofOtherProgram.test(path)) return undefined;
-  return kindsByPath.find(([pattern]) => pattern.test(path))?.[1];
-}
 
 /** The files that a daemon finds only under one name. */
 const fixedNames: Partial<Record<Kind, string>> = {
@@ -125,7 +70,7 @@ export function isCandidate(file: string): boolean {
     /\/sos_commands\/(?:rpm|dpkg)\//.test(path) ||
     // Open READMEs and Markdown files, so that `describeOtherFile` can warn about unchecked commands in them.
     /\.md$|\/readme[^/]*$/.test(path) ||
-    !(neverConfiguration.test(path) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
+    !(isNeverConfiguration(file) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
   );
 }
 

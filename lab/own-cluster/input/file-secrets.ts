@@ -1,7 +1,7 @@
 // Replaces the secrets in the user's files. Whether `$name` is a variable or a password depends on the program
 // that reads the file.
 import { secretVariablesIn, withoutSecrets } from '../../util/text/secrets.ts';
-import { parametersOf, parameterUse } from '../formats/keepalived/blocks.ts';
+import { parametersOf, parameterUse } from '../formats/keepalived/syntax.ts';
 import { joinKeepalived } from '../formats/keepalived/includes.ts';
 import { expansionsIn } from '../shell/expansions.ts';
 import type { Source } from '../source.ts';
@@ -31,21 +31,6 @@ export function maskFor(files: readonly Text[]): Mask {
   return (source) => {
     const mask = isShellScript(source) ? undefined : ofKeepalived.get(source.file);
     return mask?.(source.text) ?? withoutSecrets(source.text, { positions: expandedPositions(source) });
-  };
-}
-
-/**
- * Returns a function that masks what a script writes or passes to a program. There, `$name` is a variable
- * whose value lab does not know, provided that the script expands a variable of that name.
- */
-export function withoutSecretsOfScript(script: string): (text: string) => string {
-  const startAt = (text: string, position: number): string =>
-    /^\$\{?\w+|^\$\(|^`/.exec(text.slice(position, position + 100))?.[0] ?? '';
-  let expanded: Set<string> | undefined;
-  return (text) => {
-    const known = (expanded ??= new Set(expansionsIn(script).map((position) => startAt(script, position))));
-    const signs = [...text.matchAll(/\$[{(\w]|`/g)].map(({ index }) => index);
-    return withoutSecrets(text, { positions: signs.filter((each) => known.has(startAt(text, each))) });
   };
 }
 

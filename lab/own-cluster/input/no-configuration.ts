@@ -1,9 +1,8 @@
 import { distinctBy } from '../../util/distinct-by.ts';
 import { UsageError } from '../../util/errors.ts';
 import { listed } from '../../util/text/counted.ts';
-import { measureCommands } from '../other-software.ts';
+import { measureCommands, type Sighting } from '../other-software.ts';
 import type { Source } from '../source.ts';
-import type { Sighting } from './sightings.ts';
 
 export const collectHint = "'lab collect <host>...' copies the files from the servers";
 

@@ -1,5 +1,5 @@
 import { brokenCharacter } from '../../util/input/decode-text.ts';
-import type { Line, Source } from '../source.ts';
+import type { Source, Unchecked } from '../source.ts';
 
 const quoted = /"[^"\n]*"|'[^'\n]*'/;
 /** keepalived also starts comments with `!`. In a rule of Pacemaker, `#uname` is no comment. */
@@ -14,7 +14,7 @@ const quotedOrComment = new RegExp(`(${quoted.source})|${comment.source}`, 'gm')
 export function linesInOtherEncoding(
   sources: readonly Source[],
   texts: ReadonlyMap<string, string | undefined>,
-): (Line & { remedy: string })[] {
+): Unchecked[] {
   return [...new Set(sources.map(({ file }) => file))].flatMap((file) => {
     const text = texts.get(file) ?? '';
     if (!text.includes(brokenCharacter)) return [];

@@ -1,13 +1,14 @@
 import { basename } from 'node:path/posix';
 import { groupBy } from '../../util/group-by.ts';
 import { changesCluster } from '../shell/cluster-commands.ts';
-import { argumentsOf, textsOf, type ShellCommand } from '../shell/command.ts';
+import { argumentsOf, textsOf, type ShellCommand } from '../model/shell-command.ts';
 import { scriptOf, uncertainChanges } from '../shell/left-out.ts';
 import { fileCallOf } from '../shell/wrappers.ts';
 import { writesOf, type FileChange } from '../shell/written-files.ts';
-import { firstLineOf, type Line, type Source } from '../source.ts';
+import { firstLineOf, clusterKinds, type Line, type Source, type Kind } from '../source.ts';
 import { isTaskFile } from './ansible.ts';
-import { clusterKinds, isNotesFile, kindByPath, kindOf, type Kind } from './file-kinds.ts';
+import { isNotesFile, kindOf } from './file-kinds.ts';
+import { kindByPath } from '../file-names.ts';
 
 interface SetupScript {
   file: string;

@@ -6,34 +6,16 @@ import {
   isHarmless,
   softwareOfFile,
   softwareOfProgram,
-  type Software,
+  type Sighting,
 } from '../other-software.ts';
-import { textsOf } from '../shell/command.ts';
+import { textsOf } from '../model/shell-command.ts';
 import { readScript } from '../shell/read-script.ts';
 import { partsOf, type Part } from '../shell/written-files.ts';
 import { firstLineOf, statementsOf, type Line, type Place } from '../source.ts';
 import { isTaskFile } from './ansible.ts';
-import {
-  isLog,
-  isNeverConfiguration,
-  isNotesFile,
-  kindByPath,
-  pathToMatch,
-  verbatimPath,
-} from './file-kinds.ts';
+import { isLog, isNotesFile, verbatimPath } from './file-kinds.ts';
+import { isNeverConfiguration, kindByPath, pathToMatch } from '../file-names.ts';
 import { looksLikeScript } from './script-gaps.ts';
-
-/** It holds only names and places, because the files may have secrets. */
-export interface Sighting extends Pick<Software, 'name' | 'protocol'> {
-  /**
-   * `copier` copies data elsewhere. `storage` makes disks available in a way that lab does not follow.
-   * With `unknown`, `name` says what a line does, e.g. `names /srv/wiki`.
-   */
-  role: Software['role'] | 'copier' | 'storage' | 'unknown';
-  /** True if the whole file belongs to the software; false if a line names it. */
-  isFile: boolean;
-  at: Place;
-}
 
 /** `lab collect` lists the running programs in this file. */
 export const isProcessList = (file: string): boolean => basename(file) === 'processes.txt';

@@ -1,4 +1,5 @@
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import {
   isInNoClone,
   kindOf,
@@ -9,7 +10,7 @@ import {
   type ResourceKind,
 } from '../resources.ts';
 import { valueOf } from '../source.ts';
-import type { Edit } from './edit.ts';
+import type { Edit } from '../formats/edit.ts';
 import { isPlacedDirectly, orderedGroupOf, unusedId } from './service-order.ts';
 
 /** The kinds of resources that start without the address, unless one of their parameters names it. */

@@ -2,14 +2,14 @@
 import { posix } from 'node:path';
 import type { OwnCluster } from '../cluster.ts';
 import { sourcesOf } from '../source.ts';
-import { xmlOf } from '../tools/element.ts';
+import { xmlOf } from '../../util/xml/element.ts';
 import { clientSettings } from './commands/commands.ts';
 import { bytesOf } from './draft.ts';
 import { editFiles, type Drafts } from './edit-files.ts';
-import { CannotEdit, isCibEdit, type Edit } from './edit.ts';
+import { CannotEdit, isCibEdit, type Edit } from '../formats/edit.ts';
 import { differFor, type Differ } from './file-diffs.ts';
-import { editCibXml } from './languages/cib-xml.ts';
-import { spliced } from './languages/splice.ts';
+import { editCibXml } from '../formats/cib/edit.ts';
+import { spliced } from '../formats/splice.ts';
 import type { Step } from './plan-changes.ts';
 import type { UserFiles } from './user-files.ts';
 

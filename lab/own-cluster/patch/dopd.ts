@@ -5,7 +5,7 @@ import { managerOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import type { Command } from './change.ts';
 import { drbdVersionOf } from './drbd-version.ts';
-import type { Edit } from './edit.ts';
+import type { Edit } from '../formats/edit.ts';
 
 const programs = '/usr/lib/heartbeat';
 

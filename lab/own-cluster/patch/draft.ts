@@ -1,8 +1,8 @@
 // A file while it is being edited. It keeps the bytes that an edit does not touch.
 import { isUtf8 } from 'node:buffer';
 import type { Source } from '../source.ts';
-import { CannotEdit } from './edit.ts';
-import { lastFirst, type Splice } from './languages/splice.ts';
+import { CannotEdit } from '../formats/edit.ts';
+import { lastFirst, type Splice } from '../formats/splice.ts';
 
 export interface Draft {
   /** In latin1, every byte is a character, whatever the file's real encoding is. */

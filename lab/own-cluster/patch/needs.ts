@@ -1,6 +1,7 @@
 // What the user's system must have before the patch, and the settings that give the twin the same.
 import { dirname } from 'node:path/posix';
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { hasBug, mayHaveBug, packagedBugs, type BugName, type PackagedBug } from '../packaged-bugs.ts';
 import { resourcesOf } from '../resources.ts';
 import { firstLineOf, isOn, valueOf } from '../source.ts';
@@ -14,7 +15,7 @@ import { correctionCommands } from '../../../provisioners/twin/correction-comman
 import type { Command } from './change.ts';
 import { dopdNeeds } from './dopd.ts';
 import { drbdVersionOf } from './drbd-version.ts';
-import { editsOfKind, type Edit } from './edit.ts';
+import { editsOfKind, type Edit } from '../formats/edit.ts';
 
 export function needsOf(
   configuration: Configuration,

@@ -3,7 +3,7 @@ import type { Configuration, OwnCluster } from '../cluster.ts';
 import { addressLastEdits } from './address-last.ts';
 import type { FileChange, Recipe } from './change.ts';
 import { dopdEdits } from './dopd.ts';
-import type { Edit } from './edit.ts';
+import type { Edit } from '../formats/edit.ts';
 import { portblockEdits } from './portblock.ts';
 import { assignmentOf, editsOfSettings } from './setting-edits.ts';
 

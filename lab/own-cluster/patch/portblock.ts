@@ -1,7 +1,8 @@
 // The recipe that wakes clients after a failover. Without it, they wait for their next retransmission.
 import { isIPv4 } from 'node:net';
 import { privateFolder } from '../audit/private-folder.ts';
-import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
+import type { Configuration, OwnCluster } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import {
   isInNoClone,
   kindOf,
@@ -14,7 +15,7 @@ import {
 import { secondsOf, valueOf } from '../source.ts';
 import { portblockAgent, portblockParams } from '../../../provisioners/parts/pacemaker/portblock-agent.ts';
 import type { FileChange } from './change.ts';
-import { membersAfter, type ConstraintEdit, type Edit, type NewResource } from './edit.ts';
+import { membersAfter, type ConstraintEdit, type Edit, type NewResource } from '../formats/edit.ts';
 import { isPlacedDirectly, orderedGroupOf, unusedId } from './service-order.ts';
 
 const folderName = '.tickle';

@@ -4,8 +4,8 @@ import type { Configuration } from '../cluster.ts';
 import { corosyncOf } from '../nodes.ts';
 import { membersOf, resourcesOf, startedBefore } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
-import type { Edit, Position } from './edit.ts';
-import { currentRole } from './languages/crmsh.ts';
+import type { Edit, Position } from '../formats/edit.ts';
+import { currentRole } from '../model/cib.ts';
 
 /** Returns true if a configuration shows the effect of an edit. */
 export function showsEdit(configuration: Configuration, edit: Edit): boolean {

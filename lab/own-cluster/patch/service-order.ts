@@ -1,9 +1,9 @@
 // What the recipes need to know about the groups and constraints around an address.
-import type { Configuration, Resource } from '../cluster.ts';
-import type { Parent } from '../formats/cib/read.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource, Parent } from '../model/resource.ts';
 import { isInNoClone } from '../resources.ts';
 import { isOff, valueOf } from '../source.ts';
-import { attribute, descendantsOf, type Element } from '../tools/element.ts';
+import { attribute, descendantsOf, type Element } from '../../util/xml/element.ts';
 
 /** Returns the group that starts a resource in order with its other members. */
 export function orderedGroupOf(resource: Resource): Parent | undefined {

@@ -1,6 +1,7 @@
 // Translates the settings of a twin into edits.
 import { metaAttributes } from '../audit/known-options.ts';
-import type { Configuration, Resource } from '../cluster.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource } from '../model/resource.ts';
 import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { corosyncOf } from '../nodes.ts';
 import { optionOf, valueOf } from '../source.ts';
@@ -14,9 +15,9 @@ import {
 } from '../../../provisioners/twin/additions.ts';
 import { operationName, tunablesOf } from '../../../provisioners/twin/tunables.ts';
 import { changedTunables, fenceHandlersFor } from '../../../provisioners/twin/tuned-files.ts';
-import { editsOfKind, type Edit, type OperationEdit } from './edit.ts';
+import { editsOfKind, type Edit, type OperationEdit } from '../formats/edit.ts';
 import { forDrbdVersion } from './drbd-version.ts';
-import { timeIn, withTime } from './languages/nfsd-args.ts';
+import { timeIn, withTime } from '../formats/nfs/nfsd-args.ts';
 
 /** Splits `name=value`. */
 export function assignmentOf(text: string): [name: string, value: string] {

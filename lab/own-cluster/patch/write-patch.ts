@@ -1,13 +1,13 @@
 import type { OwnCluster } from '../cluster.ts';
 import { collect } from '../input/collect.ts';
-import { readCluster } from '../read-cluster.ts';
+import { readCluster } from '../read/read-cluster.ts';
 import type { Tools } from '../tools/sandbox.ts';
 import { distinctBy } from '../../util/distinct-by.ts';
 import { UsageError } from '../../util/errors.ts';
 import { applySteps, type Outcome } from './apply-steps.ts';
 import type { Command, FileChange } from './change.ts';
 import { commandsFor } from './commands/commands.ts';
-import { finalEdits } from './edit.ts';
+import { finalEdits } from '../formats/edit.ts';
 import { needsOf } from './needs.ts';
 import { stepsOf, type Step } from './plan-changes.ts';
 import { showsEdit } from './read-back.ts';

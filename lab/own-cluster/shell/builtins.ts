@@ -1,5 +1,5 @@
 import type { Assignment, Command, TestExpression } from 'unbash';
-import { argumentsOf, textsOf, type ShellCommand, type Text } from './command.ts';
+import { argumentsOf, textsOf, type ShellCommand, type Text } from '../model/shell-command.ts';
 import { expandWhole, expandWord } from './expand.ts';
 import { setVariable, takeJump, type State, type Status } from './state.ts';
 

@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix';
-import { argumentsOf, textsOf, type ShellCommand } from './command.ts';
+import { argumentsOf, textsOf, type ShellCommand } from '../model/shell-command.ts';
 
 const changingCommands = [
   /pcs +(?:-\S+ +(?:\S+ +)?)*(?:"?\$|(?:resource|stonith|constraint|property|cluster|node|quorum|tag) )/,

@@ -1,5 +1,5 @@
 import type { HereDoc, Word, WordPart } from 'unbash';
-import type { Text } from './command.ts';
+import type { Text } from '../model/shell-command.ts';
 import { unmasked } from './parse.ts';
 import type { Variables } from './variables.ts';
 

@@ -1,5 +1,6 @@
 import { unlessThrows } from '../../util/errors.ts';
 import { parseScript } from './parse.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 
 const expansionTypes = ['SimpleExpansion', 'ParameterExpansion', 'CommandExpansion', 'ArithmeticExpansion'];
 
@@ -26,4 +27,19 @@ function parsedExpansionsIn(script: string): number[] {
     return typeof node === 'object' ? node : undefined;
   });
   return positions;
+}
+
+/**
+ * Returns a function that masks what a script writes or passes to a program. There, `$name` is a variable
+ * whose value lab does not know, provided that the script expands a variable of that name.
+ */
+export function withoutSecretsOfScript(script: string): (text: string) => string {
+  const startAt = (text: string, position: number): string =>
+    /^\$\{?\w+|^\$\(|^`/.exec(text.slice(position, position + 100))?.[0] ?? '';
+  let expanded: Set<string> | undefined;
+  return (text) => {
+    const known = (expanded ??= new Set(expansionsIn(script).map((position) => startAt(script, position))));
+    const signs = [...text.matchAll(/\$[{(\w]|`/g)].map(({ index }) => index);
+    return withoutSecrets(text, { positions: signs.filter((each) => known.has(startAt(text, each))) });
+  };
 }

@@ -12,7 +12,13 @@ import {
 } from 'unbash';
 import { applyBuiltin, assign, declarations, declare, negated, statusOf, statusOfTest } from './builtins.ts';
 import { changesCluster } from './cluster-commands.ts';
-import { leastOf, type NumberedLine, type Runs, type ShellCommand, type Text } from './command.ts';
+import {
+  leastOf,
+  type NumberedLine,
+  type Runs,
+  type ShellCommand,
+  type Text,
+} from '../model/shell-command.ts';
 import { expandWhole, expandWord } from './expand.ts';
 import { parseScript } from './parse.ts';
 import { expandCommand, printedBy, redirected } from './simple-command.ts';

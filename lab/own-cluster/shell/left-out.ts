@@ -2,7 +2,7 @@ import { distinctBy } from '../../util/distinct-by.ts';
 import { listed } from '../../util/text/counted.ts';
 import type { Line, Source } from '../source.ts';
 import { changesCluster } from './cluster-commands.ts';
-import type { ShellCommand } from './command.ts';
+import type { ShellCommand } from '../model/shell-command.ts';
 import { readScript, type Script } from './read-script.ts';
 import { withoutUndone } from './undone.ts';
 

@@ -1,5 +1,5 @@
 import { parse, type ParsedScript } from 'unbash';
-import type { NumberedLine } from './command.ts';
+import type { NumberedLine } from '../model/shell-command.ts';
 import { mentionsClusterChange } from './cluster-commands.ts';
 import { prompt } from './transcript.ts';
 

@@ -1,4 +1,4 @@
-import { textsOf, type NumberedLine, type Runs, type ShellCommand } from './command.ts';
+import { textsOf, type NumberedLine, type Runs, type ShellCommand } from '../model/shell-command.ts';
 import { follow, followScript } from './follow.ts';
 import { branchOf, type State, type Trace } from './state.ts';
 import { newVariables } from './variables.ts';

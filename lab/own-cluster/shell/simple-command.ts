@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix';
 import type { Command, CommandArgument, Redirection } from 'unbash';
-import { argumentsOf, type Input, type ShellCommand, type Text } from './command.ts';
+import { argumentsOf, type Input, type ShellCommand, type Text } from '../model/shell-command.ts';
 import { expandHereDocument, expandWhole, expandWord } from './expand.ts';
 import { runsIn, type State } from './state.ts';
 import { unwrapped } from './wrappers.ts';

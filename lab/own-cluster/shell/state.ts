@@ -7,7 +7,7 @@ import {
   type Runs,
   type ShellCommand,
   type Text,
-} from './command.ts';
+} from '../model/shell-command.ts';
 import type { Scope } from './expand.ts';
 import { joinVariables, newVariables, restoreVariable } from './variables.ts';
 

@@ -1,6 +1,6 @@
 // Finds the steps of an operator that a script takes back, e.g. when it ends with a test of the failover.
 import { crmWordsOf, pcsArgumentsOf } from './cluster-commands.ts';
-import { textsOf, type ShellCommand } from './command.ts';
+import { textsOf, type ShellCommand } from '../model/shell-command.ts';
 
 /** The commands that put a node or a resource into a state, and those that end that state. */
 const states = [

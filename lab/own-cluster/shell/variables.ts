@@ -1,4 +1,4 @@
-import { textsOf, type Text } from './command.ts';
+import { textsOf, type Text } from '../model/shell-command.ts';
 
 /**
  * The variables whose values are known. A plain variable has one element. `@` has the arguments of the

@@ -1,9 +1,7 @@
 // Follows a script into the other scripts that it runs or sources.
 import { linesOf, type Line, type Place, type Source } from '../source.ts';
-import type { NumberedLine, ShellCommand } from './command.ts';
+import type { NumberedLine, PlacedCommand } from '../model/shell-command.ts';
 import { readLines } from './read-script.ts';
-
-export type PlacedCommand = ShellCommand & { at: Place };
 
 export interface Followed {
   commands: PlacedCommand[];

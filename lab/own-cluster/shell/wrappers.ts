@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix';
-import { argumentsOf, type ShellCommand, type Text } from './command.ts';
+import { argumentsOf, type ShellCommand, type Text } from '../model/shell-command.ts';
 import { runsIn, type State } from './state.ts';
 import { newVariables } from './variables.ts';
 

@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path/posix';
-import { argumentsOf, type OutputFile, type ShellCommand, type Text } from './command.ts';
+import { argumentsOf, type OutputFile, type ShellCommand, type Text } from '../model/shell-command.ts';
 import { readScript } from './read-script.ts';
 
 /** A part of a script. Its lines keep the numbers that they have in the script. */

@@ -1,10 +1,6 @@
 // What the keepalived.conf of a real server says about its instances and their timers.
-import {
-  blocksOf,
-  parameterUse,
-  parametersOf,
-  type Block,
-} from '../../own-cluster/formats/keepalived/blocks.ts';
+import { blocksOf, parameterUse, parametersOf } from '../../own-cluster/formats/keepalived/syntax.ts';
+import type { Block } from '../../own-cluster/model/keepalived.ts';
 import { linesOf } from '../../own-cluster/source.ts';
 import { advertSecondsOf, defaultMissedAdverts } from '../../software/keepalived/timers.ts';
 import { UsageError } from '../../util/errors.ts';

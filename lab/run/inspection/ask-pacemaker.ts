@@ -1,7 +1,7 @@
-import { attribute, childrenOf, descendantsOf, type Element } from '../../own-cluster/tools/element.ts';
+import { attribute, childrenOf, descendantsOf, type Element } from '../../util/xml/element.ts';
 import { pacemakerTopics, type Proof } from '../../results/cluster/inspection.ts';
 import { configurationLines, failureLine, failuresIn } from './cib-lines.ts';
-import { parseXml } from './parse-xml.ts';
+import { parseXml } from '../../util/xml/parse.ts';
 import { proveWhyStopped, type Simulate } from './prove.ts';
 import {
   findingsOf,

@@ -1,4 +1,4 @@
-import { attribute, childrenOf, descendantsOf, type Element } from '../../own-cluster/tools/element.ts';
+import { attribute, childrenOf, descendantsOf, type Element } from '../../util/xml/element.ts';
 import { isFenceDevice, isPacemakerOption, publicReason, publicValueOf } from './cib-secrets.ts';
 
 /** Properties and node attributes that Pacemaker and DRBD's agent maintain themselves. */

@@ -1,4 +1,4 @@
-import { attribute, descendantsOf, type Element } from '../../own-cluster/tools/element.ts';
+import { attribute, descendantsOf, type Element } from '../../util/xml/element.ts';
 import { isSecretName, secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
 
 export const isFenceDevice = (resource: Element): boolean => attribute(resource, 'class') === 'stonith';

@@ -1,10 +1,4 @@
-import {
-  attribute,
-  childrenOf,
-  descendantsOf,
-  xmlOf,
-  type Element,
-} from '../../own-cluster/tools/element.ts';
+import { attribute, childrenOf, descendantsOf, xmlOf, type Element } from '../../util/xml/element.ts';
 import type { Proof } from '../../results/cluster/inspection.ts';
 import { suspectsIn, type Removable } from './suspects.ts';
 

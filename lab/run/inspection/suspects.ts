@@ -1,4 +1,4 @@
-import { attribute, childrenOf, descendantsOf, type Element } from '../../own-cluster/tools/element.ts';
+import { attribute, childrenOf, descendantsOf, type Element } from '../../util/xml/element.ts';
 import type { Suspect } from '../../results/cluster/inspection.ts';
 import { constraintsIn, failuresIn, nodeAttributesIn, propertiesIn } from './cib-lines.ts';
 import { isFenceDevice } from './cib-secrets.ts';

@@ -3,7 +3,7 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { textSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
-import { element, type Element } from '../../../lab/own-cluster/tools/element.ts';
+import { element, type Element } from '../../../lab/util/xml/element.ts';
 import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
 import { allEditions, wholeSeconds } from '../guest/setting-values.ts';
 import { file, run } from '../guest/steps.ts';

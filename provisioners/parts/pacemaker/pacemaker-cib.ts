@@ -1,4 +1,5 @@
-import { attribute, element, xmlOf, type Element } from '../../../lab/own-cluster/tools/element.ts';
+import { element, xmlOf, type Element } from '../../../lab/util/xml/element.ts';
+import { setAgent } from '../../../lab/own-cluster/model/cib.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -54,17 +55,6 @@ export function primitive(
     element('operations', {}, ...operations.map((each) => operation(id, each))),
   ];
   return setAgent(element('primitive', { id }, ...children), agent);
-}
-
-/** @param agent such as ocf:pacemaker:Dummy or systemd:nginx */
-export function setAgent(primitive: Element, agent: string): Element {
-  const [standard = '', provider = '', type] = agent.split(':');
-  primitive.attributes = {
-    id: attribute(primitive, 'id'),
-    class: standard,
-    ...(type === undefined ? { type: provider } : { provider, type }),
-  };
-  return primitive;
 }
 
 /** Returns operations that do not recur, from their time limits in seconds. */

@@ -1,4 +1,5 @@
-import type { Configuration, Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { usualDeviceSeconds } from '../../../lab/own-cluster/fence-agents.ts';
 import { sbdOf, watchdogPropertyOf } from '../../../lab/own-cluster/fencing.ts';
 import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import { wordsOf } from '../../../lab/own-cluster/formats/heartbeat/read.ts';
+import { wordsOf } from '../../../lab/own-cluster/model/heartbeat.ts';
 import { packagedBugs } from '../../../lab/own-cluster/packaged-bugs.ts';
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { sourcesOf } from '../../../lab/own-cluster/source.ts';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix';
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
-import type { Keepalived } from '../../../lab/own-cluster/formats/keepalived/read.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
+import type { Keepalived } from '../../../lab/own-cluster/model/keepalived.ts';
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { optionOf, statementsOf, type Option, type Place } from '../../../lab/own-cluster/source.ts';
 import { keepsNoData } from '../helpers.ts';

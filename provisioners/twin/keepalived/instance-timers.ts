@@ -1,5 +1,5 @@
 import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
-import type { Instance, Keepalived } from '../../../lab/own-cluster/formats/keepalived/read.ts';
+import type { Instance, Keepalived } from '../../../lab/own-cluster/model/keepalived.ts';
 import { isOff, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import { defaultMissedAdverts, survivedPauseMs } from '../../../lab/software/keepalived/timers.ts';
 import { wakingMs } from '../../../lab/software/pause-limit.ts';

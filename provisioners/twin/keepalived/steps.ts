@@ -3,7 +3,7 @@ import { placeText, valueOf, type Source } from '../../../lab/own-cluster/source
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { joinKeepalived } from '../../../lab/own-cluster/formats/keepalived/includes.ts';
-import { weightedChecks } from '../../../lab/own-cluster/formats/keepalived/read.ts';
+import { weightedChecks } from '../../../lab/own-cluster/model/keepalived.ts';
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { secretStandIn } from '../../../lab/util/text/secrets.ts';
 import { file, run } from '../../parts/guest/steps.ts';

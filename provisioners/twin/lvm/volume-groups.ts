@@ -1,4 +1,4 @@
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { metaOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';

@@ -1,10 +1,10 @@
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { fenceMethodOf } from '../../../lab/own-cluster/fence-agents.ts';
 import { isSbdDevice } from '../../../lab/own-cluster/fencing.ts';
 import { kindOf, isPromotable, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
-import type { Element } from '../../../lab/own-cluster/tools/element.ts';
+import type { Element } from '../../../lab/util/xml/element.ts';
 import type { Reliance } from '../../../lab/results/cluster/twin-facts.ts';
-import { setAgent } from '../../parts/pacemaker/pacemaker-cib.ts';
+import { setAgent } from '../../../lab/own-cluster/model/cib.ts';
 import { portblockAgent } from '../../parts/pacemaker/portblock-agent.ts';
 import { kdumpSeconds, standInFor } from '../fencing/power-switch.ts';
 import { fenceReliances } from '../fencing/reliances.ts';

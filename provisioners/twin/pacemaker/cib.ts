@@ -1,7 +1,7 @@
 import { metaAttributes } from '../../../lab/own-cluster/audit/known-options.ts';
 import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
-import { oldNameByNewName, setsOf } from '../../../lab/own-cluster/formats/cib/pairs.ts';
-import type { Cib } from '../../../lab/own-cluster/formats/cib/read.ts';
+import { setsOf } from '../../../lab/own-cluster/formats/cib/pairs.ts';
+import { oldNameByNewName, setAgent, type Cib } from '../../../lab/own-cluster/model/cib.ts';
 import { resourcesOf, outermostOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, optionOf } from '../../../lab/own-cluster/source.ts';
 import {
@@ -10,10 +10,10 @@ import {
   descendantsOf,
   element,
   type Element,
-} from '../../../lab/own-cluster/tools/element.ts';
+} from '../../../lab/util/xml/element.ts';
 import { versionOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import { setAgent, follows, locationRule } from '../../parts/pacemaker/pacemaker-cib.ts';
+import { follows, locationRule } from '../../parts/pacemaker/pacemaker-cib.ts';
 import { addedOptions } from '../additions.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';

@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { unfenceable } from '../../../lab/own-cluster/audit/fencing.ts';
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';

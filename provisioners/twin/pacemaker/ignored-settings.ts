@@ -1,11 +1,6 @@
-import type { Cib } from '../../../lab/own-cluster/formats/cib/read.ts';
+import type { Cib } from '../../../lab/own-cluster/model/cib.ts';
 import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
-import {
-  attribute,
-  childrenOf,
-  descendantsOf,
-  type Element,
-} from '../../../lab/own-cluster/tools/element.ts';
+import { attribute, childrenOf, descendantsOf, type Element } from '../../../lab/util/xml/element.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { addedOptions } from '../additions.ts';
 import type { Layout } from '../layout.ts';

@@ -1,4 +1,4 @@
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { kindOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, placeText, secondsOf } from '../../../lab/own-cluster/source.ts';
 import type { Ending } from '../../../lab/results/phases.ts';

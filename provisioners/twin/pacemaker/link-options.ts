@@ -1,5 +1,5 @@
 import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
-import { sectionsOf } from '../../../lab/own-cluster/formats/corosync/read.ts';
+import { sectionsOf } from '../../../lab/own-cluster/model/corosync.ts';
 import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
 import { valueOf } from '../../../lab/own-cluster/source.ts';
 import type { LinkOptions } from '../../../lab/software/corosync/timers.ts';

@@ -1,5 +1,5 @@
-import type { Cib } from '../../../lab/own-cluster/formats/cib/read.ts';
-import { childrenOf, xmlOf } from '../../../lab/own-cluster/tools/element.ts';
+import type { Cib } from '../../../lab/own-cluster/model/cib.ts';
+import { childrenOf, xmlOf } from '../../../lab/util/xml/element.ts';
 import { checkCommand, reloadCommand } from '../../../lab/software/corosync/reload.ts';
 import { furtherTokenMsOf } from '../../../lab/software/corosync/timers.ts';
 import type { LiveSettings, Settings } from '../../../lab/stack.ts';

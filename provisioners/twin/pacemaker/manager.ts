@@ -1,7 +1,7 @@
 import { dirname } from 'node:path/posix';
-import type { Cib } from '../../../lab/own-cluster/formats/cib/read.ts';
+import type { Cib } from '../../../lab/own-cluster/model/cib.ts';
 import { secondsOf, valueOf, placeText } from '../../../lab/own-cluster/source.ts';
-import { xmlOf } from '../../../lab/own-cluster/tools/element.ts';
+import { xmlOf } from '../../../lab/util/xml/element.ts';
 import type { PlanStep, Hopeless } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';

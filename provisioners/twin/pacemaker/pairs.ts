@@ -1,4 +1,4 @@
-import { attribute, childrenOf, element, type Element } from '../../../lab/own-cluster/tools/element.ts';
+import { attribute, childrenOf, element, type Element } from '../../../lab/util/xml/element.ts';
 
 /** Sets nvpairs of a CIB element. `tag` is the tag of the set that holds them, e.g. meta_attributes. */
 export function setPairs(

@@ -1,5 +1,5 @@
 import { membersOf, locationsOf } from '../../../lab/own-cluster/resources.ts';
-import { attribute, childrenOf } from '../../../lab/own-cluster/tools/element.ts';
+import { attribute, childrenOf } from '../../../lab/util/xml/element.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { sum } from '../../../lab/results/figures.ts';
 import type { Layout } from '../layout.ts';

@@ -1,5 +1,5 @@
 import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
-import { sectionsOf } from '../../../lab/own-cluster/formats/corosync/read.ts';
+import { sectionsOf } from '../../../lab/own-cluster/model/corosync.ts';
 import type { Settings } from '../../../lab/stack.ts';
 
 /**

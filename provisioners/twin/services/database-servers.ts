@@ -1,4 +1,4 @@
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { isBelow, kindOf, movingWith, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../../lab/own-cluster/source.ts';
 import { file, run } from '../../parts/guest/steps.ts';

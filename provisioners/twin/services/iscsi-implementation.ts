@@ -1,4 +1,5 @@
-import type { Configuration, Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../../lab/own-cluster/source.ts';
 import { iscsiImplementations } from '../real-agents.ts';

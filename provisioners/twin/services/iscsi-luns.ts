@@ -1,4 +1,4 @@
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { statementsOf, valueOf, type Source } from '../../../lab/own-cluster/source.ts';
 import { plainWord, type Input } from '../input.ts';

@@ -1,4 +1,4 @@
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import type { TwinOptions } from '../../../lab/own-cluster/twin-options.ts';
 import type { PhaseName } from '../../../lab/results/phases.ts';

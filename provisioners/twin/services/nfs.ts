@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { posix } from 'node:path';
-import type { Export } from '../../../lab/own-cluster/formats/nfs/read.ts';
+import type { Export } from '../../../lab/own-cluster/model/nfs.ts';
 import { exportsOf, isBelow, resourcesOf, writableExports } from '../../../lab/own-cluster/resources.ts';
 import { isOn, valueOf, nameOf, optionOf, sourcesOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';

@@ -1,4 +1,4 @@
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { exportsOf, kindOf } from '../../../lab/own-cluster/resources.ts';
 import type { TwinOptions } from '../../../lab/own-cluster/twin-options.ts';
 import { NoTwinError, type Input } from '../input.ts';

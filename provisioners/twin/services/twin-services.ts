@@ -1,4 +1,4 @@
-import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import type { Client } from '../client.ts';
 import type { Layout } from '../layout.ts';

@@ -5,7 +5,7 @@ import { printable, type AuditFinding } from '../../../lab/own-cluster/audit/fin
 import { failureOutcomes } from '../../../lab/own-cluster/audit/outcomes.ts';
 import { clusterSummary } from '../../../lab/own-cluster/audit/summary.ts';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../../lab/own-cluster/read/read-cluster.ts';
 import { folderWith, type Files } from '../../own-clusters/files.ts';
 import { problemsAmong, verdictsAmong } from './findings-in-short.ts';
 import { expectOneSeverity } from './severity.ts';

@@ -3,7 +3,7 @@ import { askPacemakerAndCorosync } from '../../../lab/own-cluster/audit/ask/answ
 import { audit } from '../../../lab/own-cluster/audit/audit.ts';
 import { isGap } from '../../../lab/own-cluster/audit/finding.ts';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../../lab/own-cluster/read/read-cluster.ts';
 import type { Tools } from '../../../lab/own-cluster/tools/sandbox.ts';
 import { folderWith } from '../../own-clusters/files.ts';
 import { address, grove, ipmi } from './grove.ts';

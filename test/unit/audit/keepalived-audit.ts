@@ -1,7 +1,7 @@
 import { audit } from '../../../lab/own-cluster/audit/audit.ts';
 import { electionOutcomes } from '../../../lab/own-cluster/audit/vrrp/outcomes.ts';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../../lab/own-cluster/read/read-cluster.ts';
 import { folderWith, type Files } from '../../own-clusters/files.ts';
 import { expectOneSeverity } from './severity.ts';
 import { storedTools } from './stored-tools.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { audit } from '../../../lab/own-cluster/audit/audit.ts';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../../lab/own-cluster/read/read-cluster.ts';
 import { filesOf, folderWith, type Files } from '../../own-clusters/files.ts';
 import { storedTools } from './stored-tools.ts';
 

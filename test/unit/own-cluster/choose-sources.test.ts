@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { byServer } from '../../../lab/own-cluster/choose-sources.ts';
+import { byServer } from '../../../lab/own-cluster/input/choose-sources.ts';
 
 describe('the files of each server', () => {
   it('include those that drbd.conf reads from outside /etc', () => {

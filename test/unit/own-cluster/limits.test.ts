@@ -3,7 +3,7 @@ import { auditCluster } from '../../../lab/cli/audit/audit-cluster.ts';
 import { parseConfig } from '../../../lab/cli/labs/config.ts';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
 import { hasMoreFilesThan } from '../../../lab/own-cluster/input/entries.ts';
-import { readCluster } from '../../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../../lab/own-cluster/read/read-cluster.ts';
 import type { Tools } from '../../../lab/own-cluster/tools/sandbox.ts';
 import { folderWith, type Files } from '../../own-clusters/files.ts';
 

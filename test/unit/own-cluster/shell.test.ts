@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { execaSync } from 'execa';
-import { argumentsOf } from '../../../lab/own-cluster/shell/command.ts';
+import { argumentsOf } from '../../../lab/own-cluster/model/shell-command.ts';
 import { readScript } from '../../../lab/own-cluster/shell/read-script.ts';
 import { partsOf } from '../../../lab/own-cluster/shell/written-files.ts';
 

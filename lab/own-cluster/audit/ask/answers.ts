@@ -1,9 +1,10 @@
 import { z } from 'zod';
-import type { Configuration, Resource } from '../../cluster.ts';
+import type { Configuration } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import type { Tools } from '../../tools/sandbox.ts';
 import { bans } from '../../fencing.ts';
 import { memoised } from '../../../util/memoised.ts';
-import type { Cib } from '../../formats/cib/read.ts';
+import type { Cib } from '../../model/cib.ts';
 import {
   isPromotable,
   kindOf,

@@ -1,4 +1,4 @@
-import type { Resource } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import { isInPlainClone, kindOf } from '../../resources.ts';
 import { valueOf } from '../../source.ts';
 import type { Activation } from './transition.ts';

@@ -1,6 +1,6 @@
-import type { Configuration, Resource } from '../../cluster.ts';
-import { oldNameByNewName } from '../../formats/cib/pairs.ts';
-import type { Cib } from '../../formats/cib/read.ts';
+import type { Configuration } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
+import { oldNameByNewName, type Cib } from '../../model/cib.ts';
 import { membersOn, clusterMembersOf, nodeLists, ringAddresses } from '../../nodes.ts';
 import {
   drbdResourceOf,
@@ -13,7 +13,14 @@ import {
   isInNoClone,
 } from '../../resources.ts';
 import { isOn, valueOf } from '../../source.ts';
-import { attribute, childrenOf, descendantsOf, element, xmlOf, type Element } from '../../tools/element.ts';
+import {
+  attribute,
+  childrenOf,
+  descendantsOf,
+  element,
+  xmlOf,
+  type Element,
+} from '../../../util/xml/element.ts';
 
 /**
  * Returns the names of the nodes. If the cluster manager lists fewer than two, takes them from other files or

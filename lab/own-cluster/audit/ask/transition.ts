@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import type { Configuration, Resource } from '../../cluster.ts';
+import type { Configuration } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import { isPromotable, resourceLinesOf, resourcesOf } from '../../resources.ts';
 
 /** The actions that a cluster manager plans together. Each action waits for those in `after`. */

@@ -1,6 +1,7 @@
-import type { Configuration, Resource } from '../../cluster.ts';
+import type { Configuration } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import { drbdResourceOf, isInPlainClone, kindOf, movingWith } from '../../resources.ts';
-import { hasPlaceholder } from '../../input/placeholders.ts';
+import { hasPlaceholder } from '../../placeholders.ts';
 import { valueOf } from '../../source.ts';
 import { possibleDrbdVersions } from '../../versions.ts';
 import { listed } from '../../../util/text/counted.ts';

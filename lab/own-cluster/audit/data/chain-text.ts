@@ -1,4 +1,5 @@
-import type { Configuration, Resource } from '../../cluster.ts';
+import type { Configuration } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import { valueOf } from '../../source.ts';
 import { distinctBy } from '../../../util/distinct-by.ts';
 import { chainsOf, type Chain, type End } from './chain.ts';

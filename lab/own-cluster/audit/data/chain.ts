@@ -1,5 +1,6 @@
 import { join, relative } from 'node:path/posix';
-import type { Configuration, Resource } from '../../cluster.ts';
+import type { Configuration } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import {
   allMountsOf,
   drbdResourceOf,

@@ -1,5 +1,6 @@
-import type { Configuration, Resource } from '../../cluster.ts';
-import type { DrbdResource } from '../../formats/drbd/read.ts';
+import type { Configuration } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
+import type { DrbdResource } from '../../model/drbd.ts';
 import { kindOf, minorOf, resourcesOf, scriptedBy } from '../../resources.ts';
 import { valueOf } from '../../source.ts';
 import { memoised } from '../../../util/memoised.ts';

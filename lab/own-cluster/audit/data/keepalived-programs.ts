@@ -1,7 +1,8 @@
 // Finds the programs that keepalived runs, and the programs and ports that its checks ask about.
 import { basename } from 'node:path/posix';
 import type { Configuration } from '../../cluster.ts';
-import { isOtherLanguage, type Call } from '../../formats/keepalived/scripts.ts';
+import { isOtherLanguage } from '../../formats/keepalived/scripts.ts';
+import type { Call } from '../../model/keepalived.ts';
 import { readScript } from '../../shell/read-script.ts';
 import { optionOf, type Line } from '../../source.ts';
 

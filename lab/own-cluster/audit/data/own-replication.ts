@@ -1,5 +1,6 @@
 // What the parameters of a service show about how it replicates its data.
-import type { Configuration, Resource } from '../../cluster.ts';
+import type { Configuration } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import { isPromotable } from '../../resources.ts';
 import { optionOf, type Option } from '../../source.ts';
 import { finding, type AuditFinding } from '../finding.ts';

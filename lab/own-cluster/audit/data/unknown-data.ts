@@ -1,9 +1,9 @@
 // Decides what lab may say about the data of a service for which it has found no storage.
 import { distinctBy } from '../../../util/distinct-by.ts';
 import { memoised } from '../../../util/memoised.ts';
-import type { Configuration, OwnCluster, Resource } from '../../cluster.ts';
-import type { Sighting } from '../../input/sightings.ts';
-import { isHarmless, measureCommands, softwareOfProgram } from '../../other-software.ts';
+import type { Configuration, OwnCluster } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
+import { isHarmless, measureCommands, softwareOfProgram, type Sighting } from '../../other-software.ts';
 import { kindOf, managerOf, movingWith, resourcesOf, writableExports } from '../../resources.ts';
 import { placeText, sourcesOf, type Line } from '../../source.ts';
 import { isStorage, keepsData, selfReplicating } from './keeps-data.ts';

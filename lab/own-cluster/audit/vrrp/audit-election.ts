@@ -1,7 +1,7 @@
 // Simulates keepalived's election for a user's cluster, and derives the findings from it.
 import { memoised } from '../../../util/memoised.ts';
 import { listed } from '../../../util/text/counted.ts';
-import { hasNonstandardName } from '../../choose-sources.ts';
+import { hasNonstandardName } from '../../file-names.ts';
 import type { OwnCluster } from '../../cluster.ts';
 import {
   firstLineOf,

@@ -2,8 +2,7 @@
 // itself, and passes all other words to it.
 import { memoised } from '../../../util/memoised.ts';
 import { commandOf, type Command } from '../../formats/keepalived/commands.ts';
-import type { Call } from '../../formats/keepalived/scripts.ts';
-import type { Keepalived } from '../../formats/keepalived/read.ts';
+import type { Call, Keepalived } from '../../model/keepalived.ts';
 import { optionOf, type Place } from '../../source.ts';
 import { usesShell, type Installed } from './release.ts';
 

@@ -1,9 +1,9 @@
 // What the text of a vrrp_script suggests. lab never runs it.
 import { memoised } from '../../../util/memoised.ts';
-import type { Resource } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import { commandOf } from '../../formats/keepalived/commands.ts';
-import type { Keepalived } from '../../formats/keepalived/read.ts';
-import { startedBy } from '../../formats/keepalived/notify-scripts.ts';
+import type { Keepalived } from '../../model/keepalived.ts';
+import { startedBy } from '../../shell/takeover-commands.ts';
 import { valueOf, wordPattern } from '../../source.ts';
 import { callOfCheck, defectOf, stopCommand, type Defect } from './check-commands.ts';
 import { usesShell } from './release.ts';

@@ -4,7 +4,7 @@
 import { closest, distance } from 'fastest-levenshtein';
 import { groupBy } from '../../../util/group-by.ts';
 import { releases, skippedLine } from '../../formats/keepalived/config-test.ts';
-import type { Complaint, Instance, Keepalived } from '../../formats/keepalived/read.ts';
+import type { Complaint, Instance, Keepalived } from '../../model/keepalived.ts';
 import { firstLineOf, optionOf, placeText, type Place } from '../../source.ts';
 import { finding, type AuditFinding } from '../finding.ts';
 import { isKnownBefore, isKnownFrom } from './release.ts';

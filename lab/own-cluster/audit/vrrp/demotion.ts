@@ -1,8 +1,8 @@
 // Finds what goes wrong when the addresses leave a server that is still running, and that holds a disk.
 import { groupBy } from '../../../util/group-by.ts';
-import type { Resource } from '../../cluster.ts';
-import type { State } from '../../formats/keepalived/scripts.ts';
-import { releasedBy, type Released } from '../../formats/keepalived/notify-scripts.ts';
+import type { Resource } from '../../model/resource.ts';
+import type { State } from '../../model/keepalived.ts';
+import { releasedBy, type Released } from '../../shell/takeover-commands.ts';
 import { optionOf, placeText, valueOf } from '../../source.ts';
 import { finding, seriousIf, type AuditFinding } from '../finding.ts';
 import { callOfCheck } from './check-commands.ts';

@@ -1,7 +1,7 @@
 // Recognises the commands with which a check tests for something that a standby lacks.
 import { basename } from 'node:path/posix';
-import type { Released } from '../../formats/keepalived/notify-scripts.ts';
-import { argumentsOf, textsOf, type ShellCommand } from '../../shell/command.ts';
+import type { Released } from '../../shell/takeover-commands.ts';
+import { argumentsOf, textsOf, type ShellCommand } from '../../model/shell-command.ts';
 
 /** Something that a standby lacks. */
 export interface Lack {

@@ -1,5 +1,5 @@
 // Finds files with which the election cannot even begin as intended.
-import { subjectOf } from '../../formats/keepalived/blocks.ts';
+import { subjectOf } from '../../model/keepalived.ts';
 import { optionOf, type Place } from '../../source.ts';
 import { finding, seriousIf, type AuditFinding } from '../finding.ts';
 import { isKnownBefore, isKnownFrom } from './release.ts';

@@ -1,8 +1,7 @@
 // The settings of a vrrp_instance as keepalived applies them, after vrrp_complete_instance in its vrrp.c.
 import { memoised } from '../../../util/memoised.ts';
 import { groupBy } from '../../../util/group-by.ts';
-import { entriesOf, subjectOf } from '../../formats/keepalived/blocks.ts';
-import type { Instance, Keepalived } from '../../formats/keepalived/read.ts';
+import { entriesOf, subjectOf, type Instance, type Keepalived } from '../../model/keepalived.ts';
 import { optionOf, valueOf, type Option } from '../../source.ts';
 import { defectOf } from './check-commands.ts';
 import { isKnownBefore, type Installed, type Release } from './release.ts';

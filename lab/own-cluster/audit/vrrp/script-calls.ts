@@ -1,7 +1,6 @@
 // Finds checks and notify scripts that keepalived does not run as they are written.
 import { commandOf } from '../../formats/keepalived/commands.ts';
-import type { Call } from '../../formats/keepalived/scripts.ts';
-import type { Keepalived } from '../../formats/keepalived/read.ts';
+import type { Call, Keepalived } from '../../model/keepalived.ts';
 import { optionOf, type Option } from '../../source.ts';
 import { listed } from '../../../util/text/counted.ts';
 import { finding, seriousIf, type AuditFinding } from '../finding.ts';

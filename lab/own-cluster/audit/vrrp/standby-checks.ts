@@ -2,11 +2,10 @@
 // or what the notify scripts stop, unmount or demote.
 import { memoised } from '../../../util/memoised.ts';
 import { commandOf } from '../../formats/keepalived/commands.ts';
-import { isOtherLanguage, type Call } from '../../formats/keepalived/scripts.ts';
-import { subjectOf } from '../../formats/keepalived/blocks.ts';
-import type { Instance, Keepalived } from '../../formats/keepalived/read.ts';
-import { releasedBy } from '../../formats/keepalived/notify-scripts.ts';
-import { argumentsOf, textsOf, type ShellCommand } from '../../shell/command.ts';
+import { isOtherLanguage } from '../../formats/keepalived/scripts.ts';
+import { subjectOf, type Call, type Instance, type Keepalived } from '../../model/keepalived.ts';
+import { releasedBy } from '../../shell/takeover-commands.ts';
+import { argumentsOf, textsOf, type ShellCommand } from '../../model/shell-command.ts';
 import { readScript } from '../../shell/read-script.ts';
 import { valueOf, wordPattern } from '../../source.ts';
 import { shellQuote } from '../../../util/programs/shell-quote.ts';

@@ -1,7 +1,12 @@
 // What a vrrp_instance tracks, and what keepalived ignores. The rules are those of vrrp.c and vrrp_track.c in
 // keepalived 2.2.7.
-import { entriesOf, subjectOf, type Section } from '../../formats/keepalived/blocks.ts';
-import type { Instance, Keepalived } from '../../formats/keepalived/read.ts';
+import {
+  entriesOf,
+  subjectOf,
+  type Section,
+  type Instance,
+  type Keepalived,
+} from '../../model/keepalived.ts';
 import { optionOf, valueOf, type Option, type Place } from '../../source.ts';
 
 export type IgnoredBecause =

@@ -1,20 +1,8 @@
 import { z } from 'zod';
-import type { Resource } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import { valueOf } from '../../source.ts';
 import type { Tools } from '../../tools/sandbox.ts';
-
-/** The results of validating the resources with the OCF agents of Debian 12. */
-export interface AgentAnswers {
-  /** The parameters of each agent; null if the agent is not installed in the sandbox. */
-  knownParams: Record<string, string[] | null>;
-  /**
-   * The agents' error messages. `since` is the version of resource-agents from which the parameters are
-   * valid, if any.
-   */
-  refusals: { id: string; message: string; since?: string }[];
-  /** The resources whose agent did not answer in time. */
-  unanswered: Resource[];
-}
+import type { AgentAnswers } from '../../model/cib.ts';
 
 const Answer = z.object({
   parameters: z.record(z.string(), z.array(z.string()).nullable()),

@@ -1,24 +1,6 @@
-import type { Place } from '../../source.ts';
-import { attribute, childrenOf, type Element } from '../../tools/element.ts';
+import { attribute, childrenOf, type Element } from '../../../util/xml/element.ts';
 import type { CibPlaces } from './places.ts';
-
-/** In a colocation, `follower` runs where `leader` runs. In an order constraint, it starts after `leader`. */
-export interface Constraint {
-  kind: 'colocation' | 'order';
-  leader: string;
-  follower: string;
-  /**
-   * True if the constraint has rsc-role. Also true if it has resource sets, which may name roles that lab
-   * does not read.
-   */
-  hasRole?: boolean;
-  at: Place;
-}
-
-/** A colocation that keeps `follower` away from the node on which `leader` serves. */
-export interface Separation extends Constraint {
-  isMandatory: boolean;
-}
+import type { Constraint, Separation } from '../../model/cib.ts';
 
 const isStandbyRole = (role: string): boolean => /^(?:slave|unpromoted)$/i.test(role);
 

@@ -1,25 +1,6 @@
 import type { Option, Place } from '../../source.ts';
-import { attribute, childrenOf, type Element } from '../../tools/element.ts';
+import { attribute, childrenOf, type Element } from '../../../util/xml/element.ts';
 import type { CibPlaces } from './places.ts';
-
-/**
- * The properties that Pacemaker 3.0.2 renamed, with their older names. If both are set, the newer name takes
- * precedence.
- */
-export const oldNameByNewName: ReadonlyMap<string, string> = new Map([
-  ['fencing-enabled', 'stonith-enabled'],
-  ['fencing-action', 'stonith-action'],
-  ['fencing-timeout', 'stonith-timeout'],
-  ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'],
-  ['fencing-max-attempts', 'stonith-max-attempts'],
-  ['fencing-reaction', 'fence-reaction'],
-]);
-
-/** Returns a property by its newer name, or else by its older one. */
-export function propertyOf(properties: readonly Option[], newerName: string): Option | undefined {
-  const named = (wanted?: string): Option | undefined => properties.find(({ name }) => name === wanted);
-  return named(newerName) ?? named(oldNameByNewName.get(newerName));
-}
 
 /**
  * Returns the attribute sets in Pacemaker's order of precedence. A set with a rule comes last, because it may

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Resource } from '../../cluster.ts';
+import type { Resource, Parent } from '../../model/resource.ts';
 import {
   firstLineOf,
   isOn,
@@ -12,56 +12,19 @@ import {
   type Source,
   type UnreadableError,
 } from '../../source.ts';
-import { Element, attribute, childrenOf, descendantsOf } from '../../tools/element.ts';
+import { Element, attribute, childrenOf, descendantsOf } from '../../../util/xml/element.ts';
 import type { Tools } from '../../tools/sandbox.ts';
-import { askAgents, type AgentAnswers } from './agents.ts';
-import { constraintsIn, type Constraint, type Separation } from './constraints.ts';
+import { askAgents } from './agents.ts';
+import { constraintsIn } from './constraints.ts';
 import { pairsOf } from './pairs.ts';
 import { cibPlaces, type CibPlaces } from './places.ts';
-import type { Corosync } from '../corosync/read.ts';
-import { corosyncAfter, type PcsCommand } from '../pcs/corosync.ts';
+import { corosyncAfter } from '../pcs/corosync.ts';
 import { readPcsScript } from '../pcs/read.ts';
-import { hasPlaceholder } from '../../input/placeholders.ts';
+import { hasPlaceholder } from '../../placeholders.ts';
 import { ensureWithinLimit } from '../../limits.ts';
 import { crmshCommands } from '../crmsh/read.ts';
 import { readPcsConfig } from '../pcs/config.ts';
-
-/** The configuration of Pacemaker. */
-export interface Cib extends AgentAnswers {
-  /** The first file of this configuration. */
-  source: Source;
-  /**
-   * True if parts were skipped or have placeholders. Something that seems to be missing may then exist on the
-   * real servers.
-   */
-  isPartial: boolean;
-  configuration: Element;
-  nodes: { name: string; addresses: string[]; at: Place }[];
-  /**
-   * What `pcs cluster setup` writes to corosync.conf; undefined without that command, or if it is unknown.
-   */
-  impliedCorosync: Corosync | undefined;
-  /** The commands of pcs that change the quorum options or the quorum device. */
-  quorumCommands: PcsCommand[];
-  properties: Option[];
-  /** The meta attributes in rsc_defaults. */
-  defaults: Option[];
-  operationDefaults: Option[];
-  resources: Resource[];
-  constraints: Constraint[];
-  separations: Separation[];
-  /** The errors that crm_verify reports. */
-  errors: Line[];
-  /** The names of the cluster properties that the Pacemaker in the sandbox knows. */
-  knownProperties: string[];
-}
-
-export interface Parent {
-  id: string;
-  kind: 'group' | 'clone' | 'promotable';
-  meta: Option[];
-  at: Place;
-}
+import type { Cib } from '../../model/cib.ts';
 
 const Answer = z.union([
   z.object({ error: z.string(), line: z.number().optional() }),

@@ -1,19 +1,5 @@
-import { statementsOf, unreadable, type Line, type Option, type Place, type Source } from '../../source.ts';
-
-export interface Corosync {
-  /** All options, each named by its full path, e.g. totem.token. */
-  options: Option[];
-  /** All sections. Their options are named without the path, e.g. token. */
-  sections: Section[];
-  /** Lines that are not options. Corosync 1 and 2 skip them; Corosync 3 does not start. */
-  invalidLines: Line[];
-}
-
-export interface Section {
-  path: string;
-  options: Option[];
-  at: Place;
-}
+import { statementsOf, unreadable, type Source } from '../../source.ts';
+import type { Corosync, Section } from '../../model/corosync.ts';
 
 /** Reads corosync.conf of Corosync 1, 2 and 3. */
 export function readCorosync(source: Source): Corosync {
@@ -45,8 +31,4 @@ export function readCorosync(source: Source): Corosync {
   if (unclosed !== undefined)
     throw unreadable(unclosed.at, `the section ${unclosed.path} does not end`, 'add a }');
   return result;
-}
-
-export function sectionsOf(corosync: Corosync | undefined, path: string): Section[] {
-  return (corosync?.sections ?? []).filter((section) => section.path === path);
 }

@@ -1,10 +1,10 @@
 import { changesCluster, crmWordsOf } from '../../shell/cluster-commands.ts';
-import { argumentsOf, type ShellCommand, type Text } from '../../shell/command.ts';
+import { argumentsOf, type ShellCommand, type Text } from '../../model/shell-command.ts';
 import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../../shell/left-out.ts';
 import { prompt } from '../../shell/transcript.ts';
 import { linesOf, statementsOf, withLines, type Line, type Place, type Source } from '../../source.ts';
 import { groupBy } from '../../../util/group-by.ts';
-import { withoutSecretsOfScript } from '../../input/file-secrets.ts';
+import { withoutSecretsOfScript } from '../../shell/expansions.ts';
 
 type ScriptLine = Pick<Text, 'text' | 'line'>;
 

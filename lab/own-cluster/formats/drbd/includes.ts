@@ -2,19 +2,11 @@ import { basename, dirname, relative, resolve } from 'node:path/posix';
 import { distinctBy } from '../../../util/distinct-by.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import { memoised } from '../../../util/memoised.ts';
-import { bestFirst } from '../../choose-sources.ts';
+import { bestFirst } from '../../file-names.ts';
 import { linesOf, nameOf, uncommented, unreadable, type Line, type Source } from '../../source.ts';
+import type { DrbdFiles } from '../../model/drbd.ts';
 
 export const drbdConf = '/etc/drbd.conf';
-
-export interface DrbdFiles {
-  /** All files as one text, in the order in which DRBD reads them. */
-  lines: Line[];
-  /** The files, keyed by their path on a server. */
-  files: Map<string, Source>;
-  /** The included files that are not among the sources. */
-  missing: Line[];
-}
 
 /**
  * Follows the includes of drbd.conf. If drbd.conf was not given, all files count as included.

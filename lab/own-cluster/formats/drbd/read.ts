@@ -10,42 +10,11 @@ import {
   type Source,
 } from '../../source.ts';
 import { ensureWithinLimit } from '../../limits.ts';
-import { Element, attribute, childrenOf, descendantsOf } from '../../tools/element.ts';
+import { Element, attribute, childrenOf, descendantsOf } from '../../../util/xml/element.ts';
 import type { Tools } from '../../tools/sandbox.ts';
 import { translateTo84, withoutSyncer } from './dialects.ts';
-import { joinDrbdFiles, type DrbdFiles } from './includes.ts';
-
-export interface Drbd extends DrbdFiles {
-  /** The versions that accept the files. */
-  versions: ('8.4' | '9')[];
-  /** The first error message of version 8.4, if any, and the line that it is about. */
-  refusedBy84?: Line;
-  /**
-   * Set if the files use a feature that only DRBD 9 has: the error that 8.4 reports even after translation to
-   * its syntax.
-   */
-  needs9?: Line;
-  common: Option[];
-  resources: DrbdResource[];
-}
-
-export interface DrbdResource {
-  name: string;
-  /** The options and handlers of `common`, followed by those of all sections of this resource. */
-  options: Option[];
-  hosts: { name: string; address: string; port: number; volumes: Volume[]; at: Place }[];
-  at: Place;
-}
-export type Host = DrbdResource['hosts'][number];
-
-export interface Volume {
-  number: number;
-  minor: number;
-  /** The backing device; `none` on a diskless host. */
-  disk: string;
-  /** A device with an optional [index], or `internal`. */
-  metaDisk: string;
-}
+import { joinDrbdFiles } from './includes.ts';
+import type { Drbd, Volume } from '../../model/drbd.ts';
 
 const Dump = z.object({ config: Element.optional(), error: z.string().default('') });
 const Answer = z.object({ '8.4': Dump, '9': Dump });

@@ -1,16 +1,7 @@
 import { isIPv4 } from 'node:net';
-import type { Resource } from '../../cluster.ts';
+import type { Resource, ResourceLine } from '../../model/resource.ts';
 import { ensureWithinLimit } from '../../limits.ts';
-import {
-  isOn,
-  secondsOf,
-  statementsOf,
-  unreadable,
-  valueOf,
-  type Option,
-  type Place,
-  type Source,
-} from '../../source.ts';
+import { secondsOf, statementsOf, unreadable, type Option, type Place, type Source } from '../../source.ts';
 
 /** Converts the directives to lower case, because heartbeat ignores their case. */
 export function readHaCf(source: Source): Option[] {
@@ -25,26 +16,6 @@ export function readHaCf(source: Source): Option[] {
       throw unreadable(at, `'${option.value}' is not a valid time`, hint);
     return option;
   });
-}
-
-/** Returns one option for each word in the values of these directives, e.g. two for `node alpha beta`. */
-export function wordsOf(haCf: readonly Option[] | undefined, ...names: string[]): Option[] {
-  return (haCf ?? [])
-    .filter(({ name }) => names.includes(name))
-    .flatMap((option) => option.value.split(' ').map((value) => ({ ...option, value })));
-}
-
-/** Returns true if heartbeat leaves the resources to Pacemaker. */
-export function startsPacemaker(haCf: readonly Option[] | undefined): boolean {
-  const value = valueOf(haCf, 'crm', 'pacemaker');
-  return isOn(value) || value?.toLowerCase() === 'respawn';
-}
-
-/** A line of haresources. */
-export interface ResourceLine {
-  node: string;
-  resources: Resource[];
-  at: Place;
 }
 
 /** The arguments of heartbeat's scripts, named like the parameters of the OCF agents. */

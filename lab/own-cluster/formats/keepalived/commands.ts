@@ -1,7 +1,7 @@
 // How keepalived 2 turns the value of an option such as `script` into a program and its arguments, after
 // alloc_strvec_quoted_escaped in its parser.c. It starts no shell.
 import { basename } from 'node:path/posix';
-import type { Block } from './blocks.ts';
+import type { Block } from '../../model/keepalived.ts';
 
 export interface Command {
   /** The name of the program, without its folder. */

@@ -3,10 +3,11 @@ import { z } from 'zod';
 import { groupBy } from '../../../util/group-by.ts';
 import { placeText, type Line, type Place, type Source } from '../../source.ts';
 import type { Tools } from '../../tools/sandbox.ts';
-import { blocksOf, nestedBlocks, type Block, type NestedBlock } from './blocks.ts';
+import { blocksOf, nestedBlocks, type NestedBlock } from './syntax.ts';
 import { include, joinKeepalived, unevaluatedLine } from './includes.ts';
 import { ensureWithinLimits } from './limits.ts';
-import { keepalivedOf, type Complaint, type ConfigTest, type Keepalived } from './read.ts';
+import { keepalivedOf } from './read.ts';
+import type { Block, Complaint, ConfigTest, Keepalived } from '../../model/keepalived.ts';
 
 /** The release in the sandbox, and the latest one whose keywords lab knows. */
 export const releases = { tested: '2.2.7', latest: '2.4.3' };

@@ -1,31 +1,19 @@
 // Follows the command lines in keepalived.conf into the user's scripts.
 import { basename, dirname, join } from 'node:path/posix';
 import { groupBy } from '../../../util/group-by.ts';
-import { followWithHelpers, type Followed, type PlacedCommand } from '../../shell/with-helpers.ts';
-import { linesOf, placeText, statementsOf, type Line, type Place, type Source } from '../../source.ts';
-import type { Block } from './blocks.ts';
-import { startedBy, type Started, type Unchecked } from './notify-scripts.ts';
-
-/** A script with its path on the servers. `source` is undefined if it is not among the files. */
-export type CalledScript = Line & { source: Source | undefined };
-
-/** What an option such as `notify_master` or `script` runs. */
-export interface Call {
-  option: Block;
-  /** Its script, followed by the files that this script names. */
-  scripts: CalledScript[];
-  /** The lines of all these scripts, without those that never run. */
-  statements: Line[];
-  /** What it promotes, mounts or starts when the server becomes master. */
-  started: Started[];
-  unchecked: Unchecked[];
-  /** The commands that it runs when the server enters each of these states. */
-  commandsIn: Record<State, PlacedCommand[]>;
-  /** False if it runs a script that is missing, or that lab cannot follow. */
-  isFollowed: boolean;
-}
-
-export type State = 'MASTER' | 'BACKUP' | 'FAULT';
+import { followWithHelpers, type Followed } from '../../shell/with-helpers.ts';
+import type { PlacedCommand } from '../../model/shell-command.ts';
+import {
+  linesOf,
+  placeText,
+  statementsOf,
+  type Line,
+  type Place,
+  type Source,
+  type Unchecked,
+} from '../../source.ts';
+import type { Block, CalledScript, Call, State } from '../../model/keepalived.ts';
+import { startedBy } from '../../shell/takeover-commands.ts';
 
 /** Matches the paths of system programs, as opposed to the user's scripts. */
 const systemProgramPath = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;

@@ -1,21 +1,6 @@
 import { basename } from 'node:path/posix';
-import {
-  optionOf,
-  statementsOf,
-  unreadable,
-  type Line,
-  type Option,
-  type Place,
-  type Source,
-} from '../../source.ts';
-
-/** A directory exported to one client specification, from /etc/exports or from the agent exportfs. */
-export interface Export {
-  directory: string;
-  clients: string;
-  options: string[];
-  at: Place;
-}
+import { optionOf, statementsOf, unreadable, type Line, type Option, type Source } from '../../source.ts';
+import type { Export } from '../../model/nfs.ts';
 
 export function readExports(source: Source): Export[] {
   return statementsOf(source).flatMap(({ text, at }) => {

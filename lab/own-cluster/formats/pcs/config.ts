@@ -1,5 +1,5 @@
 import { linesOf, firstLineOf, type Line, type Source } from '../../source.ts';
-import { element, xmlOf, type Element } from '../../tools/element.ts';
+import { element, xmlOf, type Element } from '../../../util/xml/element.ts';
 import { constraintsIn, flattenEntry, type Entry, type PcsParseContext } from './constraints.ts';
 
 const operationAttribute =

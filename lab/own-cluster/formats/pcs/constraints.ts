@@ -1,5 +1,5 @@
 import { isOn, type Line } from '../../source.ts';
-import { element, type Element } from '../../tools/element.ts';
+import { element, type Element } from '../../../util/xml/element.ts';
 
 /** A line of the output of pcs, with the lines that are indented below it. */
 export interface Entry extends Line {

@@ -1,14 +1,9 @@
 // Works out what pcs writes to corosync.conf.
 import type { Line, Option, Place } from '../../source.ts';
-import type { Corosync, Section } from '../corosync/read.ts';
+import type { Corosync, Section } from '../../model/corosync.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import type { PcsSetup } from './setup.ts';
-
-/** The words of a command after `pcs`. */
-export interface PcsCommand {
-  words: string[];
-  at: Place;
-}
+import type { PcsCommand } from '../../model/cib.ts';
 
 /** Matches the commands that `corosyncAfter` can apply. */
 export const quorumCommand = /^quorum (?:update|device (?:add|update|remove))(?: |$)/;

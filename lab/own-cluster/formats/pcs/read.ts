@@ -1,12 +1,13 @@
-import { madeUpValue } from '../../input/placeholders.ts';
+import { madeUpValue } from '../../placeholders.ts';
 import { changesCluster, pcsArgumentsOf } from '../../shell/cluster-commands.ts';
-import { argumentsOf, textsOf, type ShellCommand } from '../../shell/command.ts';
+import { argumentsOf, textsOf, type ShellCommand } from '../../model/shell-command.ts';
 import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../../shell/left-out.ts';
 import type { Line, Place, Source } from '../../source.ts';
 import { groupBy } from '../../../util/group-by.ts';
-import { withoutSecretsOfScript } from '../../input/file-secrets.ts';
+import { withoutSecretsOfScript } from '../../shell/expansions.ts';
 import { isSecretName, secretStandIn, withoutSecrets } from '../../../util/text/secrets.ts';
-import { quorumCommand, unreadOptionsOf, type PcsCommand } from './corosync.ts';
+import { quorumCommand, unreadOptionsOf } from './corosync.ts';
+import type { PcsCommand } from '../../model/cib.ts';
 import { readSetup, type PcsSetup } from './setup.ts';
 import { memoised } from '../../../util/memoised.ts';
 

@@ -5,7 +5,7 @@ import { reloadCommand, whyTwoReloads } from '../../../software/corosync/reload.
 import { shellQuote } from '../../../util/programs/shell-quote.ts';
 import { secretStandIn } from '../../../util/text/secrets.ts';
 import { notTried, type Command } from '../change.ts';
-import { editsOfKind, isCibEdit, type Edit } from '../edit.ts';
+import { editsOfKind, isCibEdit, type Edit } from '../../formats/edit.ts';
 import { corosyncCheck } from './corosync-check.ts';
 import { changesNfsTimes, nfsCommands } from './nfs.ts';
 import { pacemakerCommands } from './pacemaker.ts';

@@ -1,12 +1,12 @@
 import type { Configuration } from '../../cluster.ts';
-import { sectionsOf } from '../../formats/corosync/read.ts';
+import { sectionsOf } from '../../model/corosync.ts';
 import { corosyncOf } from '../../nodes.ts';
 import { checkCommand } from '../../../software/corosync/reload.ts';
 import { furtherTokenMsOf } from '../../../software/corosync/timers.ts';
 import { linkOptionsOf } from '../../../../provisioners/twin/pacemaker/link-options.ts';
 import { serverSettings } from '../../../../provisioners/twin/tunables.ts';
 import type { Command } from '../change.ts';
-import type { CorosyncEdit } from '../edit.ts';
+import type { CorosyncEdit } from '../../formats/edit.ts';
 
 const timers = ['token', 'consensus', 'token_coefficient'];
 

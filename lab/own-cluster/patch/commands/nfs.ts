@@ -1,13 +1,14 @@
 // The commands that change the times of NFS. Clients must learn a shorter lease before the grace period shrinks, or
 // they would come too late for their locks.
-import type { Configuration, Resource } from '../../cluster.ts';
+import type { Configuration } from '../../cluster.ts';
+import type { Resource } from '../../model/resource.ts';
 import { resourcesOf, startedBefore } from '../../resources.ts';
 import { nameOf, valueOf } from '../../source.ts';
 import { shellQuote } from '../../../util/programs/shell-quote.ts';
 import { notTried, type Command } from '../change.ts';
 import { nfsFiles } from '../edit-files.ts';
-import { editsOfKind, type AttributeEdit, type Edit, type NfsEdit } from '../edit.ts';
-import { timeIn, withTime } from '../languages/nfsd-args.ts';
+import { editsOfKind, type AttributeEdit, type Edit, type NfsEdit } from '../../formats/edit.ts';
+import { timeIn, withTime } from '../../formats/nfs/nfsd-args.ts';
 import { pacemakerCommands } from './pacemaker.ts';
 
 const defaultGraceSeconds = 90;

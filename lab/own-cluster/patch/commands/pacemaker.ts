@@ -2,15 +2,15 @@
 import type { Configuration } from '../../cluster.ts';
 import { membersOf, resourcesOf, startedBefore } from '../../resources.ts';
 import { isOn, sourcesOf, valueOf } from '../../source.ts';
-import { attribute, descendantsOf, element, xmlOf, type Element } from '../../tools/element.ts';
+import { attribute, descendantsOf, element, xmlOf, type Element } from '../../../util/xml/element.ts';
 import { isOlderThan } from '../../versions.ts';
 import { shellQuote } from '../../../util/programs/shell-quote.ts';
 import type { Command } from '../change.ts';
-import { membersAfter, type CibEdit, type Position } from '../edit.ts';
-import { constraintOf, operationOf, primitiveOf } from '../languages/cib-xml.ts';
-import { constraintStatement, primitiveClauses } from '../languages/crmsh.ts';
-import { hasOldSyntax, pcsCalls } from '../languages/pcs.ts';
-import { pairText } from '../languages/statements.ts';
+import { membersAfter, type CibEdit, type Position } from '../../formats/edit.ts';
+import { constraintOf, operationOf, primitiveOf } from '../../formats/cib/edit.ts';
+import { constraintStatement, primitiveClauses } from '../../formats/crmsh/edit.ts';
+import { hasOldSyntax, pcsCalls } from '../../formats/pcs/edit.ts';
+import { pairText } from '../../formats/words.ts';
 
 export function hasOldPcs(configuration: Configuration): boolean {
   return (

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { askPacemakerAndCorosync } from '../../../../lab/own-cluster/audit/ask/answers.ts';
 import { audit } from '../../../../lab/own-cluster/audit/audit.ts';
 import { collect } from '../../../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../../../lab/own-cluster/read/read-cluster.ts';
 import type { Tools } from '../../../../lab/own-cluster/tools/sandbox.ts';
 import type { FileChange } from '../../../../lab/own-cluster/patch/change.ts';
 import { wakeClients } from '../../../../lab/own-cluster/patch/portblock.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { element } from '../../../../lab/own-cluster/tools/element.ts';
+import { element } from '../../../../lab/util/xml/element.ts';
 import { setPairs } from '../../../../provisioners/twin/pacemaker/pairs.ts';
 
 describe('a value that is set in a CIB', () => {

@@ -3,7 +3,7 @@ import { parseConfig } from '../../../../lab/cli/labs/config.ts';
 import { twinFrom } from '../../../../lab/cli/load/load-twin.ts';
 import type { OwnCluster } from '../../../../lab/own-cluster/cluster.ts';
 import { collect } from '../../../../lab/own-cluster/input/collect.ts';
-import { readCluster } from '../../../../lab/own-cluster/read-cluster.ts';
+import { readCluster } from '../../../../lab/own-cluster/read/read-cluster.ts';
 import type { Tools } from '../../../../lab/own-cluster/tools/sandbox.ts';
 import type { Settings } from '../../../../lab/stack.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';

@@ -1,3 +1,5 @@
+import type { Place } from '../source.ts';
+
 /**
  * Whether a script runs a command. It is `maybe` if that depends on something that the script does not show.
  */
@@ -59,3 +61,5 @@ export function leastOf(...conditions: Runs[]): Runs {
   if (conditions.includes('never')) return 'never';
   return conditions.includes('maybe') ? 'maybe' : 'always';
 }
+
+export type PlacedCommand = ShellCommand & { at: Place };

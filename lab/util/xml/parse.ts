@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 import type * as Entities from '@nodable/entities';
 import type * as FastXmlParser from 'fast-xml-parser';
-import type { Element } from '../../own-cluster/tools/element.ts';
-import { unlessThrows } from '../../util/errors.ts';
+import type { Element } from './element.ts';
+import { unlessThrows } from '../errors.ts';
 
 /** The parser returns an element as its tag with the children, and its attributes under the key `:@`. */
 type Parsed = Record<string, unknown>;

@@ -1,6 +1,6 @@
 // The nested blocks of drbd.conf and keepalived.conf, with their places in the text.
 import { indentAt, indentStep, insert, lineEnd, linesBelow, type Span, type Splice } from './splice.ts';
-import type { Word } from './statements.ts';
+import type { Word } from './words.ts';
 
 /** An option, or a block with its braces. */
 export interface Block extends Span {

@@ -1,26 +1,7 @@
 // The syntax of keepalived.conf: blocks, options and lists.
 import { withoutSecrets } from '../../../util/text/secrets.ts';
-import { statementsOf, unreadable, type Line, type Option, type Place } from '../../source.ts';
-
-/** A named block at the top level of keepalived.conf. */
-export interface Section {
-  name: string;
-  /** The block's options, including the entries of nested blocks such as unicast_peer. */
-  options: Option[];
-  /**
-   * How many blocks precede it. keepalived reads the file once, so a block can only refer to earlier checks.
-   */
-  position: number;
-  at: Place;
-}
-
-export interface Block extends Option {
-  /** The value with its quotes. */
-  written: string;
-  children: Block[];
-  /** The place of its closing brace, if it has braces. */
-  end?: Place;
-}
+import { statementsOf, unreadable, type Line, type Option } from '../../source.ts';
+import type { Section, Block } from '../../model/keepalived.ts';
 
 /** keepalived's own blocks are at most five deep. */
 const maxDepth = 50;
@@ -77,16 +58,6 @@ export function sectionsOf(blocks: readonly Block[], keyword: string): Section[]
   return blocks.flatMap(({ name, value, at, children }, position) =>
     name === keyword ? { name: value, options: optionsOf(children), position, at } : [],
   );
-}
-
-/** Returns the lines of a list such as unicast_peer. */
-export function entriesOf(options: readonly Option[], list: string): Option[] {
-  return options.filter(({ name, value }) => name === list && value !== '');
-}
-
-/** Returns the address or name with which a line of a list begins, without a prefix length. */
-export function subjectOf({ value }: Option): string {
-  return value.replace(/[ /].*/, '');
 }
 
 /** Matches `$NAME` or `${NAME}`, and captures the name. keepalived replaces it only if the file defines it. */

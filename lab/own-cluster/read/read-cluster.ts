@@ -1,37 +1,42 @@
+import { byServer, isScript, choosePacemakerSources } from '../input/choose-sources.ts';
+import { backupPath, bestFirst, hasNonstandardName } from '../file-names.ts';
+import type { OwnCluster, Configuration } from '../cluster.ts';
+import { ensureOneCluster, ensureNoSecondCluster } from './different-clusters.ts';
+import { oldNameByNewName } from '../model/cib.ts';
+import { readCib } from '../formats/cib/read.ts';
+import { readCorosync } from '../formats/corosync/read.ts';
+import { sectionsOf } from '../model/corosync.ts';
+import { plainCrmsh } from '../formats/crmsh/read.ts';
+import { joinDrbdFiles } from '../formats/drbd/includes.ts';
+import { readDrbd } from '../formats/drbd/read.ts';
+import type { Drbd } from '../model/drbd.ts';
+import { readHaCf, readHaresources } from '../formats/heartbeat/read.ts';
+import { wordsOf } from '../model/heartbeat.ts';
+import { readExports, readNfsConf } from '../formats/nfs/read.ts';
+import { unappliedQuorumCommands } from '../formats/pcs/corosync.ts';
+import { readPcsScript } from '../formats/pcs/read.ts';
+import type { Collected } from '../input/collect.ts';
+import { intendedNameOf } from '../input/file-kinds.ts';
+import { withoutPlaceholders } from '../placeholders.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { memoised } from '../../util/memoised.ts';
+import { asSentence } from '../../util/text/sentence.ts';
 import {
-  backupPath,
-  bestFirst,
-  byServer,
-  ensureOneCluster,
-  hasNonstandardName,
-  isScript,
-  choosePacemakerSources,
-} from './choose-sources.ts';
-import type { OwnCluster, Configuration } from './cluster.ts';
-import { ensureNoSecondCluster } from './different-clusters.ts';
-import { oldNameByNewName } from './formats/cib/pairs.ts';
-import { readCib } from './formats/cib/read.ts';
-import { readCorosync, sectionsOf } from './formats/corosync/read.ts';
-import { plainCrmsh } from './formats/crmsh/read.ts';
-import { joinDrbdFiles } from './formats/drbd/includes.ts';
-import { readDrbd, type Drbd } from './formats/drbd/read.ts';
-import { readHaCf, readHaresources, wordsOf } from './formats/heartbeat/read.ts';
-import { readExports, readNfsConf } from './formats/nfs/read.ts';
-import { unappliedQuorumCommands } from './formats/pcs/corosync.ts';
-import { readPcsScript } from './formats/pcs/read.ts';
-import type { Collected } from './input/collect.ts';
-import { intendedNameOf, pacemakerKinds, type Kind } from './input/file-kinds.ts';
-import { withoutPlaceholders } from './input/placeholders.ts';
-import { groupBy } from '../util/group-by.ts';
-import { memoised } from '../util/memoised.ts';
-import { asSentence } from '../util/text/sentence.ts';
-import { UnreadableError, nameOf, firstLineOf, unreadable, type Line, type Source } from './source.ts';
-import type { Tools } from './tools/sandbox.ts';
-import { ensureWithinLimit } from './limits.ts';
-import { isOlderThan } from './versions.ts';
-import { followResourceScripts } from './formats/heartbeat/resource-scripts.ts';
-import { readTestedKeepalived } from './formats/keepalived/config-test.ts';
-import { readSbd } from './formats/sbd.ts';
+  pacemakerKinds,
+  UnreadableError,
+  nameOf,
+  firstLineOf,
+  unreadable,
+  type Kind,
+  type Line,
+  type Source,
+} from '../source.ts';
+import type { Tools } from '../tools/sandbox.ts';
+import { ensureWithinLimit } from '../limits.ts';
+import { isOlderThan } from '../versions.ts';
+import { followResourceScripts } from './resource-scripts.ts';
+import { readTestedKeepalived } from '../formats/keepalived/config-test.ts';
+import { readSbd } from '../formats/sbd.ts';
 
 /** After each refusal, drbdadm has to read all other files again. */
 const maxDrbdRefusals = 10;

@@ -1,18 +1,9 @@
-// Finds what the commands of keepalived's notify scripts promote, mount and start, and what they give up.
+// Finds what the commands of a script promote, mount and start, and what they give up.
 import { basename } from 'node:path/posix';
 import { isDeepStrictEqual } from 'node:util';
-import { textsOf, type Text } from '../../shell/command.ts';
-import type { PlacedCommand } from '../../shell/with-helpers.ts';
-import { statementsOf, type Line, type Place, type Source } from '../../source.ts';
-
-/** Something that a script starts, under the name of the agent or unit that would do the same. */
-export interface Started {
-  type: string;
-  params: Readonly<Record<string, string | undefined>>;
-  at: Place;
-}
-
-export type Unchecked = Line & { remedy: string };
+import { textsOf, type Text, type PlacedCommand } from '../model/shell-command.ts';
+import { statementsOf, type Source, type Unchecked } from '../source.ts';
+import type { Started } from '../model/resource.ts';
 
 /** What one command does. */
 interface Effect {

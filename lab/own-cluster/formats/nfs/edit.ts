@@ -1,6 +1,6 @@
 import { uncommented } from '../../source.ts';
 import type { NfsEdit } from '../edit.ts';
-import { linesAtEnd, linesBelow, linesWithStarts, replace, type Splice } from './splice.ts';
+import { linesAtEnd, linesBelow, linesWithStarts, replace, type Splice } from '../splice.ts';
 
 /** Sets an option in the section [nfsd] of nfs.conf. */
 export function editNfsConf(text: string, { name, value }: NfsEdit): Splice[] {

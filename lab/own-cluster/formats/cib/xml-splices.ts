@@ -1,6 +1,6 @@
 // XML elements that know their places in the text, so that an edit leaves the rest as it is.
-import { xmlOf, type Element } from '../../tools/element.ts';
-import { indentAt, insert, replace, startsLine, type Span, type Splice } from './splice.ts';
+import { xmlOf, type Element } from '../../../util/xml/element.ts';
+import { indentAt, insert, replace, startsLine, type Span, type Splice } from '../splice.ts';
 
 export interface Node extends Span {
   tag: string;

@@ -1,16 +1,10 @@
 import { basename, dirname } from 'node:path/posix';
-import { UsageError } from '../util/errors.ts';
-import { groupBy } from '../util/group-by.ts';
-import { memoised } from '../util/memoised.ts';
-import { kindByPath, pacemakerKinds, type Kind } from './input/file-kinds.ts';
-import { nameOf, unreadable, valueOf, type Source } from './source.ts';
-import type { Configuration } from './cluster.ts';
-import { haveCommonAddresses, keepalivedServerFiles } from './keepalived-servers.ts';
-import { isSameMachine, nodeLists, type NamedNode } from './nodes.ts';
-
-export const backupPath = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
-
-export const hasNonstandardName = memoised(({ file, path = file }: Source) => kindByPath(path) === undefined);
+import { UsageError } from '../../util/errors.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { memoised } from '../../util/memoised.ts';
+import { backupPath, hasNonstandardName, bestFirst } from '../file-names.ts';
+import { pacemakerKinds, nameOf, type Kind, type Source } from '../source.ts';
+import { keepalivedServerFiles } from './keepalived-servers.ts';
 
 /**
  * Returns true for a pcs or crmsh script. Unlike a CIB dump, it may be one step of a setup, or an abandoned
@@ -18,17 +12,6 @@ export const hasNonstandardName = memoised(({ file, path = file }: Source) => ki
  */
 export const isScript = (source: Source): boolean =>
   ['pcs', 'crmsh'].includes(source.kind) && (hasNonstandardName(source) || nameOf(source).endsWith('.crm'));
-
-/**
- * Sorts files by preference: originals before backups, then standard file names first, then shallower paths
- * first.
- */
-export function bestFirst(among: readonly Source[]): Source[] {
-  const rank = (each: Source): number =>
-    2 * Number(backupPath.test(each.file)) + Number(hasNonstandardName(each));
-  const depth = ({ file }: Source): number => file.split('/').length;
-  return among.toSorted((a, b) => rank(a) - rank(b) || (a.kind === b.kind ? depth(a) - depth(b) : 0));
-}
 
 /** Beside a script, a text file with commands is more likely a note or an old session than a step of the setup. */
 const isListOfCommands = ({ file, kind, text }: Source): boolean =>
@@ -147,48 +130,3 @@ function ensureFewServers(names: readonly string[]): void {
 
 export const oneClusterHint =
   'give the files of one cluster: in one folder, or in one folder for each server';
-
-/**
- * @throws UsageError if the files describe several clusters, or if they name just one server and are not a
- *   template
- */
-export function ensureOneCluster(configurations: readonly Configuration[], isTemplate: boolean): void {
-  const lists = configurations.flatMap(nodeLists);
-  for (const { name, at } of lists.flat())
-    if (!/^[A-Za-z0-9][\w.-]{0,63}$/.test(name))
-      throw unreadable(
-        at,
-        `Linux does not allow the host name '${name}'`,
-        'use up to 64 letters, digits, dots and hyphens, as uname -n prints them',
-      );
-  const clusters: NamedNode[][] = [];
-  const seen: NamedNode[] = [];
-  for (const list of lists) {
-    if (!seen.some((known) => list.some((node) => isSameMachine(node, known)))) clusters.push(list);
-    seen.push(...list);
-  }
-  const found = clusters.map(
-    (nodes) => `${nodes.map(({ name }) => name).join(' and ')} (${nodes[0]?.at.file ?? ''})`,
-  );
-  // If there is only one configuration, the finding unknown-node reports the mismatch instead.
-  if (clusters.length > 1 && configurations.length > 1)
-    throw new UsageError(
-      `these are the files of ${clusters.length} different clusters: ${found.join('; ')}`,
-      oneClusterHint,
-    );
-  const names = new Set(
-    configurations.flatMap(({ corosync }) => valueOf(corosync?.options, 'totem.cluster_name') ?? []),
-  );
-  const maxServers = Math.max(2, ...lists.map((nodes) => nodes.length));
-  // keepalived has no list of nodes, so any number of servers can share an address.
-  const shareAddresses = haveCommonAddresses(configurations.map(({ keepalived }) => keepalived));
-  if (names.size > 1 || (configurations.length > maxServers && !shareAddresses))
-    throw new UsageError(
-      `these folders have the files of different clusters: ${configurations.map(({ folder }) => folder).join(', ')}`,
-      oneClusterHint,
-    );
-  const [first, ...rest] = lists.flat();
-  const hasAutojoin = configurations.some(({ haCf }) => (valueOf(haCf, 'autojoin') ?? 'none') !== 'none');
-  if (first !== undefined && rest.every(({ name }) => name === first.name) && !hasAutojoin && !isTemplate)
-    throw unreadable(first.at, `a node is missing: found only ${first.name}`, 'name both servers');
-}

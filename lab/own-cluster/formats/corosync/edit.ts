@@ -1,6 +1,6 @@
 import { uncommented } from '../../source.ts';
 import type { CorosyncEdit } from '../edit.ts';
-import { indentAt, indentStep, linesBelow, linesWithStarts, replace, type Splice } from './splice.ts';
+import { indentAt, indentStep, linesBelow, linesWithStarts, replace, type Splice } from '../splice.ts';
 
 /** Sets an option of corosync.conf; undefined if the file lacks its section. */
 export function editCorosync(text: string, { section, name, value }: CorosyncEdit): Splice[] | undefined {

@@ -11,7 +11,7 @@ import {
   type Position,
   type ResourceEdit,
 } from '../edit.ts';
-import { indentAt, insert, lineEnd, linesBelow, replace, startsLine, type Splice } from './splice.ts';
+import { indentAt, insert, lineEnd, linesBelow, replace, startsLine, type Splice } from '../splice.ts';
 import {
   clausesOf,
   isPair,
@@ -27,7 +27,8 @@ import {
   type Clause,
   type Statement,
   type Word,
-} from './statements.ts';
+} from '../words.ts';
+import { currentRole } from '../../model/cib.ts';
 
 const resourceKeywords = ['primitive', 'group', 'clone', 'ms', 'master'];
 const constraintKeywords = ['location', 'colocation', 'collocation', 'order'];
@@ -149,10 +150,6 @@ function setAttribute(text: string, { kind, id, name, value }: AttributeEdit): S
   const separator = startsLine(text, next.from) ? ` \\\n${indentAt(text, next.from)}` : ' ';
   return [insert(next.from, `params ${pair}${separator}`)];
 }
-
-/** Pacemaker 2.1 has renamed the roles, and crmsh translates the old names. */
-export const currentRole = (role = ''): string =>
-  role.replace(/^Master$/i, 'Promoted').replace(/^Slave$/i, 'Unpromoted');
 
 function setOperation(text: string, edit: OperationEdit): Splice[] | undefined {
   const { id, action, role, name, value, options } = edit;

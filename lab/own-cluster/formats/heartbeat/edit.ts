@@ -1,7 +1,7 @@
 import { isOn, uncommented } from '../../source.ts';
 import { withMember, type HaCfEdit, type HaresourcesEdit } from '../edit.ts';
-import { linesAtEnd, linesBelow, linesWithStarts, replace, type Splice } from './splice.ts';
-import { statementsIn } from './statements.ts';
+import { linesAtEnd, linesBelow, linesWithStarts, replace, type Splice } from '../splice.ts';
+import { statementsIn } from '../words.ts';
 
 /** The directives that a file may have several times. */
 const repeatable = ['respawn', 'apiauth'];

@@ -1,7 +1,7 @@
 import { isOn } from '../../source.ts';
 import type { KeepalivedEdit } from '../edit.ts';
-import { addToBlock, blocksNamed, endsLine, keepalivedBlocks, valueSpan, type Block } from './blocks.ts';
-import { insert, replace, type Splice } from './splice.ts';
+import { addToBlock, blocksNamed, endsLine, keepalivedBlocks, valueSpan, type Block } from '../blocks.ts';
+import { insert, replace, type Splice } from '../splice.ts';
 
 /** Sets an option of a vrrp_script, or of every vrrp_instance. */
 export function editKeepalived(text: string, edit: KeepalivedEdit): Splice[] {

@@ -1,6 +1,5 @@
 // Edits the XML of a CIB.
-import { element, type Element } from '../../tools/element.ts';
-import { setAgent } from '../../../../provisioners/parts/pacemaker/pacemaker-cib.ts';
+import { element, type Element } from '../../../util/xml/element.ts';
 import {
   CannotEdit,
   type CibEdit,
@@ -9,8 +8,8 @@ import {
   type OperationEdit,
   type Pair,
 } from '../edit.ts';
-import { currentRole } from './crmsh.ts';
-import type { Splice } from './splice.ts';
+import { setAgent, currentRole } from '../../model/cib.ts';
+import type { Splice } from '../splice.ts';
 import {
   addChild,
   addSibling,
@@ -21,7 +20,7 @@ import {
   setXmlAttribute,
   textBeside,
   type Node,
-} from './xml-tree.ts';
+} from './xml-splices.ts';
 
 interface Document {
   text: string;

@@ -1,5 +1,4 @@
-import { linesOf, uncommented, withLines, type Line, type Source } from '../source.ts';
-import { clusterKinds } from './file-kinds.ts';
+import { linesOf, uncommented, withLines, clusterKinds, type Line, type Source } from './source.ts';
 
 const templateMarker =
   /\{\{[^}]*\}\}|\{%.*?%\}|<%[^%]*%>|%[A-Z]\w{2,}%|@[A-Z][A-Z\d_]{2,}@|\b(?=[\d.]*[xy])(?:(?:\d{1,3}|[xy]{1,3})\.){3}(?:\d{1,3}|[xy]{1,3})\b|\b(?:change_?me|replace_?me|your[_-]\w+)\b/i;

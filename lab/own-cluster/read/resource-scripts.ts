@@ -1,14 +1,23 @@
 // Finds what the user's own scripts, agents and units promote and mount when the cluster starts them.
 import { basename } from 'node:path/posix';
-import type { Configuration, Resource } from '../../cluster.ts';
-import { kindOf, managerOf, resourcesOf } from '../../resources.ts';
-import { textsOf } from '../../shell/command.ts';
-import { followWithHelpers } from '../../shell/with-helpers.ts';
-import { firstLineOf, placeText, sourcesOf, statementsOf, type Line, type Source } from '../../source.ts';
-import { distinctBy } from '../../../util/distinct-by.ts';
-import { groupBy } from '../../../util/group-by.ts';
-import { shellQuote } from '../../../util/programs/shell-quote.ts';
-import { startedBy, type Started } from '../keepalived/notify-scripts.ts';
+import type { Configuration } from '../cluster.ts';
+import type { Resource, Started } from '../model/resource.ts';
+import { kindOf, managerOf, resourcesOf } from '../resources.ts';
+import { textsOf } from '../model/shell-command.ts';
+import { followWithHelpers } from '../shell/with-helpers.ts';
+import {
+  firstLineOf,
+  placeText,
+  sourcesOf,
+  statementsOf,
+  type Line,
+  type Source,
+  type Unchecked,
+} from '../source.ts';
+import { distinctBy } from '../../util/distinct-by.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { startedBy } from '../shell/takeover-commands.ts';
 
 type Scripts = ReadonlyMap<string, Source[]>;
 
@@ -83,7 +92,7 @@ function resourceOf({ type, params: named, at }: Started): Resource {
   return { id, agent: `script:${type}`, type, params, meta: [], operations: [], parents: [], at };
 }
 
-function unreadScript(script: Source): (Line & { remedy: string })[] {
+function unreadScript(script: Source): Unchecked[] {
   const line = statementsOf(script).find(({ text }) => storageTool.test(text));
   if (line === undefined) return [];
   const text = 'This is not a shell script, so lab cannot tell what it promotes or mounts';

@@ -1,9 +1,9 @@
 import type { Configuration } from '../../cluster.ts';
 import { optionOf } from '../../source.ts';
-import { drbdSections, sectionOf } from '../../../../provisioners/twin/additions.ts';
+import { drbdSections } from './sections.ts';
 import { CannotEdit, type DrbdEdit } from '../edit.ts';
-import { addToBlock, blocksNamed, drbdBlocks, valueSpan, type Block } from './blocks.ts';
-import { indentStep, replace, type Splice } from './splice.ts';
+import { addToBlock, blocksNamed, drbdBlocks, valueSpan, type Block } from '../blocks.ts';
+import { indentStep, replace, type Splice } from '../splice.ts';
 
 export interface DrbdContext {
   /** True if the files are for DRBD 9. */
@@ -14,10 +14,13 @@ export interface DrbdContext {
 
 const olderNames: Record<string, string> = { 'fence-peer': 'outdate-peer', 'resync-rate': 'rate' };
 
+const sectionOf = (name: string): string | undefined =>
+  Object.entries(drbdSections).find(([, names]) => names.includes(name))?.[0];
+
 /** Sets an option wherever the text has it, and adds it to the resources that lack it. */
 export function editDrbd(text: string, { name, value }: DrbdEdit, context: DrbdContext): Splice[] {
   const top = drbdBlocks(text);
-  const section = name === 'fencing' && context.isNine ? 'net' : sectionOf(drbdSections, name);
+  const section = name === 'fencing' && context.isNine ? 'net' : sectionOf(name);
   const valueText = section === 'handlers' ? `"${value}"` : value;
   const writtenIn = (blocks: readonly Block[]): Block[] =>
     blocks.flatMap((each) => {

@@ -1,10 +1,11 @@
 // Recognises keepalived files that belong to different servers of one cluster, whatever they are called.
 import { isIP } from 'node:net';
 import { basename } from 'node:path/posix';
-import { blocksOf, entriesOf, sectionsOf, subjectOf } from './formats/keepalived/blocks.ts';
-import { ensureWithinLimits } from './formats/keepalived/limits.ts';
-import { hasPlaceholder } from './input/placeholders.ts';
-import { UnreadableError, linesOf, sourcesOf, valueOf, type Option, type Source } from './source.ts';
+import { blocksOf, sectionsOf } from '../formats/keepalived/syntax.ts';
+import { entriesOf, subjectOf } from '../model/keepalived.ts';
+import { ensureWithinLimits } from '../formats/keepalived/limits.ts';
+import { hasPlaceholder } from '../placeholders.ts';
+import { UnreadableError, linesOf, sourcesOf, valueOf, type Option, type Source } from '../source.ts';
 
 /**
  * Matches the path of an earlier version or a sample. `backup` is missing here, because that is also a role

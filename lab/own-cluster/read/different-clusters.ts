@@ -1,17 +1,28 @@
 // Finds out whether the given files belong to more than one cluster, such as production and staging.
 import { basename, dirname } from 'node:path/posix';
-import { UsageError } from '../util/errors.ts';
-import { groupBy } from '../util/group-by.ts';
-import { backupPath, hasNonstandardName, isScript, oneClusterHint } from './choose-sources.ts';
-import type { Configuration } from './cluster.ts';
-import { wordsOf } from './formats/heartbeat/read.ts';
-import { readPcsScript } from './formats/pcs/read.ts';
-import type { Kind } from './input/file-kinds.ts';
-import { hasPlaceholder } from './input/placeholders.ts';
-import { areKeepalivedPeers, keepalivedServerFiles } from './keepalived-servers.ts';
-import { clusterMembersOf, isSameNode, membersOn } from './nodes.ts';
-import { paramsOf, resourcesOf } from './resources.ts';
-import { sourcesOf, valueOf, type Place, type Source } from './source.ts';
+import { UsageError } from '../../util/errors.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { isScript, oneClusterHint } from '../input/choose-sources.ts';
+import { backupPath, hasNonstandardName } from '../file-names.ts';
+import type { Configuration } from '../cluster.ts';
+import { wordsOf } from '../model/heartbeat.ts';
+import { readPcsScript } from '../formats/pcs/read.ts';
+import { hasPlaceholder } from '../placeholders.ts';
+import {
+  areKeepalivedPeers,
+  keepalivedServerFiles,
+  haveCommonAddresses,
+} from '../input/keepalived-servers.ts';
+import {
+  clusterMembersOf,
+  isSameNode,
+  membersOn,
+  isSameMachine,
+  nodeLists,
+  type NamedNode,
+} from '../nodes.ts';
+import { paramsOf, resourcesOf } from '../resources.ts';
+import { sourcesOf, valueOf, unreadable, type Kind, type Place, type Source } from '../source.ts';
 
 /** The names of the files or folders of each cluster. */
 type Clusters = string[][];
@@ -166,4 +177,49 @@ function ofForeignDrbd(configuration: Configuration): Members[] {
       hosts.every((host) => membersOn(members, host, hosts).length === 0),
   );
   return [members, ...foreign.map(({ hosts }) => hosts)].map(asMembers);
+}
+
+/**
+ * @throws UsageError if the files describe several clusters, or if they name just one server and are not a
+ *   template
+ */
+export function ensureOneCluster(configurations: readonly Configuration[], isTemplate: boolean): void {
+  const lists = configurations.flatMap(nodeLists);
+  for (const { name, at } of lists.flat())
+    if (!/^[A-Za-z0-9][\w.-]{0,63}$/.test(name))
+      throw unreadable(
+        at,
+        `Linux does not allow the host name '${name}'`,
+        'use up to 64 letters, digits, dots and hyphens, as uname -n prints them',
+      );
+  const clusters: NamedNode[][] = [];
+  const seen: NamedNode[] = [];
+  for (const list of lists) {
+    if (!seen.some((known) => list.some((node) => isSameMachine(node, known)))) clusters.push(list);
+    seen.push(...list);
+  }
+  const found = clusters.map(
+    (nodes) => `${nodes.map(({ name }) => name).join(' and ')} (${nodes[0]?.at.file ?? ''})`,
+  );
+  // If there is only one configuration, the finding unknown-node reports the mismatch instead.
+  if (clusters.length > 1 && configurations.length > 1)
+    throw new UsageError(
+      `these are the files of ${clusters.length} different clusters: ${found.join('; ')}`,
+      oneClusterHint,
+    );
+  const names = new Set(
+    configurations.flatMap(({ corosync }) => valueOf(corosync?.options, 'totem.cluster_name') ?? []),
+  );
+  const maxServers = Math.max(2, ...lists.map((nodes) => nodes.length));
+  // keepalived has no list of nodes, so any number of servers can share an address.
+  const shareAddresses = haveCommonAddresses(configurations.map(({ keepalived }) => keepalived));
+  if (names.size > 1 || (configurations.length > maxServers && !shareAddresses))
+    throw new UsageError(
+      `these folders have the files of different clusters: ${configurations.map(({ folder }) => folder).join(', ')}`,
+      oneClusterHint,
+    );
+  const [first, ...rest] = lists.flat();
+  const hasAutojoin = configurations.some(({ haCf }) => (valueOf(haCf, 'autojoin') ?? 'none') !== 'none');
+  if (first !== undefined && rest.every(({ name }) => name === first.name) && !hasAutojoin && !isTemplate)
+    throw unreadable(first.at, `a node is missing: found only ${first.name}`, 'name both servers');
 }

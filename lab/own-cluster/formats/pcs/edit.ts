@@ -7,8 +7,8 @@ import {
   type DefaultEdit,
   type OperationEdit,
 } from '../edit.ts';
-import { currentRole } from './crmsh.ts';
-import { insert, linesAtEnd, linesBelow, lineStart, type Splice } from './splice.ts';
+import { currentRole } from '../../model/cib.ts';
+import { insert, linesAtEnd, linesBelow, lineStart, type Splice } from '../splice.ts';
 import {
   clausesOf,
   isPair,
@@ -21,7 +21,7 @@ import {
   valueIn,
   wordsAfter,
   type Word,
-} from './statements.ts';
+} from '../words.ts';
 
 /**
  * Returns the arguments of each call of pcs that makes an edit.

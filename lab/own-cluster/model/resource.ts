@@ -1,0 +1,45 @@
+import type { Option, Place, Unchecked } from '../source.ts';
+
+/** A Pacemaker primitive, an entry in haresources, or a command in a keepalived script. */
+export interface Resource {
+  id: string;
+  /** Such as ocf:heartbeat:IPaddr2, systemd:nfs-server, or heartbeat:drbddisk for haresources. */
+  agent: string;
+  /** The last component of `agent`, e.g. IPaddr2. */
+  type: string;
+  params: Option[];
+  meta: Option[];
+  operations: Option[][];
+  /** The group and the clone that contain it, the innermost first. */
+  parents: Parent[];
+  at: Place;
+  /** What the user's own script, agent or unit does at a start. Absent if it is not among the files. */
+  ownScript?: {
+    file: string;
+    /** What it promotes and mounts, as resources of the agents that would do the same. */
+    storage: Resource[];
+    /** Where lab cannot tell that. */
+    unchecked: Unchecked[];
+  };
+}
+
+export interface Parent {
+  id: string;
+  kind: 'group' | 'clone' | 'promotable';
+  meta: Option[];
+  at: Place;
+}
+
+/** A line of haresources. */
+export interface ResourceLine {
+  node: string;
+  resources: Resource[];
+  at: Place;
+}
+
+/** Something that a script starts, under the name of the agent or unit that would do the same. */
+export interface Started {
+  type: string;
+  params: Readonly<Record<string, string | undefined>>;
+  at: Place;
+}
