@@ -9,7 +9,6 @@ import { search } from '../lab/campaigns/hunt/search.ts';
 import { stepInWords, type Step } from '../lab/results/hunts/hunt-steps.ts';
 import { tryName, type Outcome, type Try } from '../lab/results/hunts/hunt.ts';
 import { recordOf } from '../lab/store/read-record.ts';
-import { faultTargetsOf } from '../lab/stack/lookups.ts';
 import { resolveSettings } from '../lab/stack/settings.ts';
 import { openStore } from '../lab/store/open-store.ts';
 import { heartbeatSarge } from '../provisioners/heartbeat-sarge.ts';
@@ -30,9 +29,9 @@ export async function benchHunt(): Promise<BenchRow[]> {
 
 async function hunts(folders: string[]): Promise<BenchRow[]> {
   const audit = await lab(folders[0] ?? '', ['audit', ...cluster, '--json']);
-  const settings = resolveSettings(heartbeatSarge, 'current', { recommended: true });
+  const settings = resolveSettings(heartbeatSarge, { recommended: true });
   const setup = {
-    actions: actionsFor(faultTargetsOf(heartbeatSarge, 'current', settings)),
+    actions: actionsFor(heartbeatSarge.faultTargets(settings)),
     suspects: scenariosExpectedToFail(JSON.parse(audit.stdout) as { id: string }[]),
     lag: 4,
     shard: { index: 1, of: 1 },

@@ -79,12 +79,11 @@ const patient = { deadtime: '60', initdead: '60' };
 export async function benchStallMeter(): Promise<BenchRow[]> {
   return await withWorkFolder(async (folder) => {
     const home = join(folder, '.lab');
-    const settings = resolveSettings(heartbeatSarge, 'current', patient);
+    const settings = resolveSettings(heartbeatSarge, patient);
     const spec: LabSpec = {
       home,
       name: 'heartbeat-sarge',
       stack: heartbeatSarge,
-      edition: 'current',
       settings,
       provider: qemuProvider({ home }),
     };

@@ -64,9 +64,9 @@ function stepsOf({ seconds, stderr }: Outcome): Map<string, number> {
 
 async function idleSpeed(folder: string): Promise<BenchRow> {
   const home = join(folder, '.lab');
-  const settings = resolveSettings(heartbeatSarge, 'current', {});
+  const settings = resolveSettings(heartbeatSarge, {});
   const provider = qemuProvider({ home, time: 'virtual' });
-  const spec = { home, name, stack: heartbeatSarge, edition: 'current' as const, settings, provider };
+  const spec = { home, name, stack: heartbeatSarge, settings, provider };
   const running = await up(spec, silent, new AbortController().signal);
   try {
     const beganMs = hostClock.nowMs();

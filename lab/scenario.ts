@@ -2,7 +2,6 @@ import type { FaultTargets, OperatorCommand } from './stack/fault-targets.ts';
 import type { Check } from './check.ts';
 import type { Fault } from './fault.ts';
 import type { Capability, Lab } from './provider.ts';
-import type { Edition } from './stack/plans/plan.ts';
 import type { EventKind } from './results/events/event-kinds.ts';
 import type { ClusterState } from './results/state/cluster-state.ts';
 import type { Timeouts, Settings, Stack } from './stack.ts';
@@ -19,7 +18,7 @@ export interface Scenario {
   readonly question: string;
   readonly needs: readonly Capability[];
   /** Returns the reason why the scenario does not apply to this cluster, or undefined if it does. */
-  unsuited?(cluster: { stack: Stack; edition: Edition; settings: Settings }): string | undefined;
+  unsuited?(cluster: { stack: Stack; settings: Settings }): string | undefined;
   run(stage: Stage): Promise<void>;
   readonly checks: readonly Check[];
 }

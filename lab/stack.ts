@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { FaultTargets } from './stack/fault-targets.ts';
-import type { Edition, Erratum, Plan, PlanStep, SettingValue } from './stack/plans/plan.ts';
+import type { Plan, PlanStep, SettingValue } from './stack/plans/plan.ts';
 import type { Platform } from './machines/platforms/platform.ts';
 import type { Timing } from './stack/prediction.ts';
 import type { Workload, WriterData } from './probe.ts';
@@ -19,11 +19,8 @@ export interface Setting {
   name: string;
   description: string;
   unit?: string;
-  /**
-   * The default in each edition. `period` uses the value from the stack's how-to article; `current` usually
-   * does too.
-   */
-  defaults: Readonly<Record<Edition, SettingValue>>;
+  /** `current` is the default. `period` is the value in the stack's how-to article, if that is another one. */
+  defaults: { readonly current: SettingValue; readonly period?: SettingValue };
   /** If true and the default is empty, the name is absent from `Settings` unless the user gives a value. */
   isOptional?: boolean;
   /** Accepts the text of `--set` or a YAML value. */
@@ -186,12 +183,20 @@ export interface Stack
 interface StackIdentity {
   readonly name: string;
   readonly title: string;
-  readonly editions: readonly Edition[];
-  /** The article that the stack is based on, if any. */
-  readonly article?: { title: string; author: string; date: string; language: string };
-  /** The mistakes in the article, and how the stack handles them. */
-  readonly errata: readonly Erratum[];
+  /** The cluster of the how-to article that the stack is based on. `lab` prints it, but cannot run it. */
+  readonly period?: Blueprint & { article: Citation };
 }
+
+export interface Citation {
+  title: string;
+  author: string;
+  date: string;
+  language: string;
+}
+
+/** What `lab plan` and `lab vagrantfile` need to know about a cluster. Every stack is a blueprint. */
+export interface Blueprint
+  extends Pick<Stack, 'name' | 'twin'>, StackSettings, StackSetup, Partial<Pick<Stack, 'faultTargets'>> {}
 
 /** What users can change with `--set`. */
 interface StackSettings {
@@ -215,14 +220,14 @@ interface StackSetup {
    * Returns the machines and networks. Settings may add cables, but must not change the nodes, their roles or
    * their addresses.
    */
-  topology(edition: Edition, settings?: Settings): Topology;
+  topology(settings?: Settings): Topology;
   /** Returns the operating system of the nodes; without settings, the default one. */
-  platform(edition: Edition, settings?: Settings): Platform;
+  platform(settings?: Settings): Platform;
   /**
    * Returns the steps that build the cluster, without side effects. Each lab gets new `secrets`; a printed
    * plan gets placeholders.
    */
-  plan(edition: Edition, settings: Settings, secrets: Secrets): Plan;
+  plan(settings: Settings, secrets: Secrets): Plan;
   readonly secretNames: readonly string[];
   /** Without it, every change of a setting builds the cluster again. */
   readonly live?: LiveSettings;
@@ -238,16 +243,13 @@ export interface LiveSettings {
 /** What runs on the cluster, and what faults can act on. `stackOf` derives these from the model. */
 interface StackService {
   /** Returns the address, port and path at which clients reach the service. */
-  service(edition: Edition): Service;
+  service(): Service;
   /** Returns all services. Scenarios act on the first, and the other methods describe that one. */
   services(settings: Settings): readonly [MeasuredService, ...MeasuredService[]];
   /** Returns the node that holds the service when all nodes are healthy. */
-  preferredActive(edition: Edition): string;
-  /**
-   * Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an
-   * edition that cannot run.
-   */
-  faultTargets(edition: Edition, settings: Settings): FaultTargets | undefined;
+  preferredActive(): string;
+  /** Returns the networks, daemons and disks that faults can act on. */
+  faultTargets(settings: Settings): FaultTargets;
 }
 
 /** How `lab` reads the state of a running cluster. `stackOf` derives these from the model. */

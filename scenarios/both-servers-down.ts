@@ -1,6 +1,5 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import { usualScenario } from './parts/usual-checks.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 
 /** Time allowed for both boots, the wait for the peer and the takeover, on emulated machines. */
 const restartMs = 240_000;
@@ -11,7 +10,6 @@ export const bothServersDown = usualScenario({
   question:
     'Does the cluster recover from a total power failure without help, with every acknowledged write?',
   needs: ['power'],
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, first, second) {
     const downMs = restartMs + (stage.faultTargets().bootDelayMs ?? 0);

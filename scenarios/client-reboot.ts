@@ -1,6 +1,5 @@
 import { InfrastructureError } from '../lab/util/errors.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -11,7 +10,6 @@ export const clientReboot = usualScenario({
   title: 'A client loses power while it writes, then boots and continues',
   question: 'Does a dead client block the others, and are its acknowledged writes still there?',
   needs: powerLoss.needs,
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, server) {
     const { clientReturns } = stage.faultTargets();

@@ -1,5 +1,4 @@
 import { partition } from '../lab/faults/partition.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover, outlastDetection } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -12,7 +11,6 @@ export const clusterLinkCut = usualScenario({
   title: 'The heartbeat network between the servers is cut, then restored',
   question: 'Does the service stay where it is when the servers lose the link between them?',
   needs: ['network-rules'],
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, server, standby) {
     const { networks, replication, fences } = stage.faultTargets();

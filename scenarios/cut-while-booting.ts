@@ -1,6 +1,5 @@
 import { partition } from '../lab/faults/partition.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, networkReturns, othersThan, standbyLossOutage } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -12,7 +11,6 @@ export const cutWhileBooting = usualScenario({
   question:
     'If the standby is cut off while it joins, does it start the service although the other server runs it?',
   needs: ['power', 'network-rules'],
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, server, standby) {
     const { networks, replication, bootAlone, clusterService: managerUnit } = stage.faultTargets();

@@ -1,6 +1,5 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import { isActive, runningServers } from '../lab/results/state/cluster-state.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -12,7 +11,6 @@ export const degradedBoot = usualScenario({
   title: 'The standby is down when the active server loses power and boots alone; later the standby returns',
   question: 'Does a server that boots alone start the service, and how long does it wait for its peer?',
   needs: ['power'],
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, server, peer) {
     const { bootAlone, fences, bootDelayMs = 0 } = stage.faultTargets();

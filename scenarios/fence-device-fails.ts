@@ -13,10 +13,10 @@ export const fenceDeviceFails = usualScenario({
     'The first fence device fails when the active server is halted; without a second level, it is repaired after 10 s',
   question: 'Does the next fencing level step in? If there is none, does the cluster wait for the repair?',
   needs: halt.needs,
-  unsuited: skippedWhere(({ fences, fenceLevels, clusterService }, { stack, edition }) => {
+  unsuited: skippedWhere(({ fences, fenceLevels, clusterService }, { stack }) => {
     if (!fences) return 'this cluster has no fencing';
     if (clusterService !== 'pacemaker') return 'only Pacemaker reports a failed attempt to fence';
-    return fenceLevels?.(stack.preferredActive(edition))[0]?.devices.length === 0
+    return fenceLevels?.(stack.preferredActive())[0]?.devices.length === 0
       ? 'its first fencing level is not a power switch; for SBD, see sbd-disk-loss'
       : undefined;
   }),

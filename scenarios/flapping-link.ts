@@ -1,5 +1,4 @@
 import { flap } from '../lab/faults/flap.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { duringFault } from './parts/recovery.ts';
 import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
@@ -9,7 +8,6 @@ export const flappingLink = scenarioWithoutTakeover({
     'A loose cable disconnects the active server again and again, for a quarter of the detection time each',
   question: 'Does a loose cable move the service back and forth?',
   needs: ['link'],
-  unsuited: skipIfNoFaultTargets,
 
   run: duringFault((server, stage) => {
     const minOutageMs = stage.detectionMs / 4;

@@ -1,5 +1,4 @@
 import { stopService } from '../lab/faults/stop-service.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { serverReturns, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -12,7 +11,6 @@ export const gracefulStop = usualScenario({
   title: 'The cluster manager of the active server is stopped, then started again',
   question: 'How long do clients wait when a server leaves the cluster cleanly, and when it returns?',
   // Skip stacks that do not name their daemons, because this scenario has to stop one.
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, first) {
     const stopped = stopService(stage.faultTargets().clusterService);

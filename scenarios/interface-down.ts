@@ -1,5 +1,4 @@
 import { interfaceDown } from '../lab/faults/interface-down.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { cutOffFromClients } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -7,6 +6,5 @@ export const interfaceDownScenario = usualScenario({
   name: 'interface-down',
   title: 'The interface to the clients is taken down inside the active server, then up again',
   question: 'Does the service move after an ifdown, and does only one server stay active?',
-  unsuited: skipIfNoFaultTargets,
   run: cutOffFromClients(interfaceDown, 'has its interface down'),
 });

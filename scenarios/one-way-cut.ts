@@ -1,5 +1,4 @@
 import { partition } from '../lab/faults/partition.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { serverResumes, outlastDetection } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -8,7 +7,6 @@ export const oneWayCut = usualScenario({
   title: 'The standby cannot hear the active server, which still hears the standby',
   question: 'Does a one-way network failure make both servers active?',
   needs: ['network-rules'],
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, server, standby) {
     const { networks } = stage.faultTargets();

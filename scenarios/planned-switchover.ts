@@ -1,4 +1,3 @@
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { moveService } from './parts/recovery.ts';
 import { checksWithoutFault, usualScenario } from './parts/usual-checks.ts';
 
@@ -6,7 +5,6 @@ export const plannedSwitchover = usualScenario({
   name: 'planned-switchover',
   title: 'An operator moves the service to the other server and back',
   question: 'How long do clients wait during planned maintenance, each way?',
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, first, second) {
     const { standby, takeover, forget: removeConstraint } = stage.faultTargets().moves;

@@ -1,5 +1,4 @@
 import { stopService } from '../lab/faults/stop-service.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -7,7 +6,6 @@ export const rejoin = usualScenario({
   name: 'rejoin',
   title: 'The standby leaves the cluster cleanly, then rejoins it',
   question: 'Do clients notice when the standby leaves and rejoins?',
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, server, standby) {
     const stopped = stopService(stage.faultTargets().clusterService);

@@ -1,5 +1,4 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { cutOffFromClients } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -8,7 +7,6 @@ export const serviceCableCut = usualScenario({
   title: 'The active server loses every cable to its clients until the other server has taken over',
   question: 'Does a server give up the service when its clients cannot reach it?',
   needs: ['link'],
-  unsuited: skipIfNoFaultTargets,
 
   run: cutOffFromClients(linkCut, 'has no cable to its clients'),
 });

@@ -1,5 +1,4 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -10,7 +9,6 @@ export const standbyLoss = usualScenario({
   title: 'The standby loses power, then gets it back',
   question: 'Do clients notice when the standby fails?',
   needs: powerCut.needs,
-  unsuited: skipIfNoFaultTargets,
 
   async run(stage, server, standby) {
     await loseReplica(stage, powerCut, standby, { name: 'loss', title: `${standby} has no power` });

@@ -29,17 +29,20 @@ export const editionOption = new Option(
   'current (default), or period: the software of the original article',
 ).env('LAB_EDITION');
 
+/** For commands that run a cluster. */
+export const currentEditionOption = new Option('--edition <name>', 'only current can run').env('LAB_EDITION');
+
 export const setOption = new Option(
   '--set <name=value>',
   'change a setting; repeatable (see: lab list settings)',
 ).argParser(collect);
 
 /** Adds the stack as the first argument, and the options that choose its edition and settings. */
-export function withStackArgument(subcommand: Subcommand) {
+export function withStackArgument(subcommand: Subcommand, edition = currentEditionOption) {
   return subcommand
     .addArgument(stackArgument)
     .addOption(sameStackOption)
-    .addOption(editionOption)
+    .addOption(edition)
     .addOption(setOption);
 }
 

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import type { Edition } from './plans/plan.ts';
 import type { Platform } from '../machines/platforms/platform.ts';
 import type { Setting, Settings, Stack } from '../stack.ts';
 import type { Workload } from '../probe.ts';
@@ -74,7 +73,7 @@ export const applicationSettings: readonly Setting[] = definitions.map(([name, d
   name,
   description,
   schema,
-  defaults: { period: '', current: '' },
+  defaults: { current: '' },
   isOptional: true,
 }));
 
@@ -106,8 +105,8 @@ export function unusedSettingMessages(settings: Settings): string[] {
 }
 
 /** Returns the guest system of a cluster, with the packages of the user's client. */
-export function platformOf(stack: Stack, edition: Edition, settings: Settings): Platform {
-  const platform = stack.platform(edition, settings);
+export function platformOf(stack: Stack, settings: Settings): Platform {
+  const platform = stack.platform(settings);
   const { image, parent = platform } = platform;
   const requested = String(settings['client.packages'] ?? '').split(',');
   const added = requested.filter((name) => name !== '' && image?.packages.includes(name) !== true).sort();

@@ -1,4 +1,3 @@
-import type { Edition } from './plans/plan.ts';
 import type { Settings, Stack } from '../stack.ts';
 import { HostError } from '../util/errors.ts';
 
@@ -8,16 +7,16 @@ import { HostError } from '../util/errors.ts';
  */
 export function ensureRunsOnArch(
   arch: string,
-  { stack, edition, settings }: { stack: Stack; edition: Edition; settings: Settings },
+  { stack, settings }: { stack: Stack; settings: Settings },
 ): void {
   if (arch !== 'arm64') return;
-  if ((stack.topology(edition, settings).serialLines ?? []).length > 0)
+  if ((stack.topology(settings).serialLines ?? []).length > 0)
     throw new HostError(
       `${stack.name} has a serial line, but ARM machines have no second serial port`,
       'use --set heartbeat.media=eth',
     );
   const secrets = Object.fromEntries(stack.secretNames.map((name) => [name, '0'.repeat(32)]));
-  const steps = stack.plan(edition, settings, secrets).sections.flatMap((section) => section.steps);
+  const steps = stack.plan(settings, secrets).sections.flatMap((section) => section.steps);
   if (steps.some((step) => step.kind === 'packages' && step.packages.includes('user-mode-linux')))
     throw new HostError(
       `${stack.name} needs User Mode Linux, which does not run on ARM`,

@@ -1,5 +1,5 @@
 import { UsageError, inQuotes } from '../util/errors.ts';
-import type { SettingValue, Edition } from './plans/plan.ts';
+import type { SettingValue } from './plans/plan.ts';
 import { allSettingsOf } from './application-settings.ts';
 import { concealedAssignment, resolveSettings, settingsHint } from './settings.ts';
 import type { Settings, Stack } from '../stack.ts';
@@ -52,7 +52,6 @@ export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[])
  */
 export function cellsOf(
   stack: Stack,
-  edition: Edition,
   given: Readonly<Record<string, unknown>>,
   axes: readonly Axis[],
 ): Cell[] {
@@ -72,7 +71,7 @@ export function cellsOf(
   const errors: string[] = [];
   for (const combination of combinations)
     try {
-      const settings = resolveSettings(stack, edition, { ...given, ...combination });
+      const settings = resolveSettings(stack, { ...given, ...combination });
       const at = Object.fromEntries(
         Object.keys(combination).map((name) => [name, settings[name] ?? combination[name] ?? '']),
       );

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import type { Edition } from './plans/plan.ts';
 import { commandSettings, withCommands } from '../results/command-settings.ts';
 import { differsBetweenFiles, withoutImplied } from '../results/implied-settings.ts';
 import type { Setting, Settings, Stack } from '../stack.ts';
@@ -12,7 +11,7 @@ import { shellQuote } from '../util/programs/shell-quote.ts';
 import { shownCommand } from '../util/text/shown-command.ts';
 
 /**
- * Returns the edition's default settings, overridden by `--set name=value` arguments or by YAML values, where
+ * Returns the stack's default settings, overridden by `--set name=value` arguments or by YAML values, where
  * `nfs: {version: 4.1}` means the same as `nfs.version: 4.1`. The user's commands are concealed here, so that nothing that
  * stores, shows or hashes settings gets their secrets.
  * @throws UsageError for an unknown setting, an invalid value, or values that contradict each other;
@@ -20,7 +19,6 @@ import { shownCommand } from '../util/text/shown-command.ts';
  */
 export function resolveSettings(
   stack: Pick<Stack, 'name' | 'settings' | 'recommended' | 'validate'>,
-  edition: Edition,
   overrides: unknown,
 ): Settings {
   const mapping = z.record(z.string(), z.unknown()).safeParse(overrides ?? {});
@@ -33,9 +31,9 @@ export function resolveSettings(
   const valueOf = (setting: Setting, recommendedValues: Settings = {}): Settings[string] =>
     Object.hasOwn(given, setting.name)
       ? parse(stack, setting, given[setting.name])
-      : (recommendedValues[setting.name] ?? setting.defaults[edition]);
+      : (recommendedValues[setting.name] ?? setting.defaults.current);
   const preset = stack.settings.find(({ name }) => name === 'recommended');
-  const usesRecommended = edition === 'current' && preset !== undefined && valueOf(preset) === true;
+  const usesRecommended = preset !== undefined && valueOf(preset) === true;
   const all = Object.fromEntries(
     allSettingsOf(stack).flatMap((setting) => {
       const value = valueOf(setting, usesRecommended ? stack.recommended : undefined);
@@ -66,7 +64,7 @@ export function concealedAssignment(assignment: string): string {
  * @throws UsageError like `resolveSettings`
  */
 export function withAssignments(
-  { stack, edition, settings }: { stack: Stack; edition: Edition; settings: Settings },
+  { stack, settings }: { stack: Stack; settings: Settings },
   assignments: readonly string[],
 ): Settings {
   if (assignments.length === 0) return settings;
@@ -75,7 +73,7 @@ export function withAssignments(
     ([name]) => name !== 'asWritten' && !differsBetweenFiles(settings, name),
   );
   const assigned = assignments.map((each) => each.split(/=(.*)/s, 2) as [string, string]);
-  return resolveSettings(stack, edition, Object.fromEntries([...kept, ...assigned]));
+  return resolveSettings(stack, Object.fromEntries([...kept, ...assigned]));
 }
 
 /**

@@ -30,8 +30,6 @@ export const article: Article = {
   language: 'fr',
   platform: debianEtch,
   topology: () => machines,
-  service: { address: '192.168.69.16', furtherAddresses: ['192.168.69.100'], network: 'lan' },
-  preferred: 'debian1',
 };
 
 /** Section titles of the article, as it prints them, without the trailing colon. */

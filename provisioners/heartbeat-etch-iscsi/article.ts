@@ -34,8 +34,6 @@ export const article: Article = {
   language: 'en',
   platform: debianEtch,
   topology: () => machines,
-  service: { address: '192.168.178.174', network: 'storage' },
-  preferred: 'master',
 };
 
 /** Section titles of the article, as it prints them, without the trailing colon. */

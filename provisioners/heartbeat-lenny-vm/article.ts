@@ -27,8 +27,6 @@ export const article: Article = {
   language: 'de',
   platform: debianLenny,
   topology: () => machines,
-  service: { address: '192.168.0.20', network: 'lan' },
-  preferred: 'hauptserver',
 };
 
 /** Section titles of the article, as it prints them. */

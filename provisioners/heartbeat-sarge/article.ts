@@ -26,8 +26,6 @@ export const article: Article = {
   language: 'de',
   platform: debianSarge,
   topology: (settings) => withSerialLine(machines, settings),
-  service: { address: '192.168.0.174', network: 'lan' },
-  preferred: 'server1',
 };
 
 /** Section titles of the article, as it prints them. */

@@ -44,15 +44,13 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
   return {
     secretNames: [],
     ...described,
-    editions: ['current'],
-    errata: [],
-    topology: (_edition, settings) => topology(settings),
-    platform: (_edition, settings) => platform ?? systemOf(settings),
-    plan: (_edition, settings, secrets) => {
+    topology,
+    platform: (settings) => platform ?? systemOf(settings),
+    plan: (settings, secrets) => {
       const head = { stack: described.name, edition: 'current', settings } as const;
       return withReservedSpace(completePlan(plan(settings, secrets), topology(settings), head), logFiles);
     },
-    faultTargets: (edition, settings) => (edition === 'current' ? targetsOf(cluster(settings)) : undefined),
+    faultTargets: (settings) => targetsOf(cluster(settings)),
     service: () => ({
       address: addresses[0],
       ...(furtherAddresses.length > 0 && { furtherAddresses }),

@@ -3,7 +3,7 @@ import type { Setting, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import { writeIntervalSetting, drbdSettings } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
-import { allEditions, oneOf } from '../parts/guest/setting-values.ts';
+import { oneOf } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mountOptionProblems } from '../parts/nfs/nfs-options.ts';
 import { nfsTimerProblems, nfsTimeSettings, mountOptionsSetting } from '../parts/nfs/nfs-settings.ts';
@@ -18,7 +18,7 @@ export const settings: readonly Setting[] = [
     description:
       'What happens to a lost server. host: the host switches it off and on before the other server takes over. none: ' +
       'nothing; both servers are then active after a failure of the network.',
-    defaults: allEditions('host'),
+    defaults: { current: 'host' },
     schema: oneOf('host', 'none'),
   },
   fencingDelaySetting(3),
@@ -29,14 +29,14 @@ export const settings: readonly Setting[] = [
       'What DRBD does when it loses its peer. resource-and-stonith: it blocks writes until the peer is fenced, or a ' +
       'constraint forbids its promotion; this needs fencing=host. resource-only: it keeps writing meanwhile. dont-care: ' +
       'nothing, so that the standby can later serve old data.',
-    defaults: allEditions('resource-and-stonith'),
+    defaults: { current: 'resource-and-stonith' },
     schema: oneOf(...fencingPolicies),
   },
   {
     name: 'drbd.ko-count',
     description:
       'DRBD drops a standby that has not completed a write for this many times 6 s. The default of DRBD is 7.',
-    defaults: allEditions(3),
+    defaults: { current: 3 },
     schema: z.coerce.number().int().min(1).max(200),
   },
   // This stack has no article, so `articleDiskMib` is never used.
@@ -46,7 +46,7 @@ export const settings: readonly Setting[] = [
     'hard',
   ),
   ...nfsTimeSettings(),
-  { ...writeIntervalSetting, defaults: allEditions(250) },
+  { ...writeIntervalSetting, defaults: { current: 250 } },
   systemSetting,
 ];
 

@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Node, Topology } from '../../lab/machines/topology.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Platform } from '../../lab/machines/platforms/platform.ts';
-import type { Service, Settings, Stack } from '../../lab/stack.ts';
+import type { Citation, Setting, Settings, Stack } from '../../lab/stack.ts';
+import { periodDefault } from '../../lab/stack/editions.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { completePlan, type PlanContent } from '../model/plan.ts';
 import { nic, node } from './cluster/machines.ts';
@@ -10,12 +11,9 @@ import { errataOf } from './errata.ts';
 import { file, wait } from './guest/steps.ts';
 
 /** A cluster as an article describes it. Its plan is printed, not run. */
-export interface Article extends NonNullable<Stack['article']> {
+export interface Article extends Citation {
   platform: Platform;
   topology: (settings?: Settings) => Topology;
-  /** The service and the preferred server, if they differ from the current edition. */
-  service?: Partial<Service>;
-  preferred?: string;
 }
 
 /**
@@ -24,38 +22,48 @@ export interface Article extends NonNullable<Stack['article']> {
  */
 export function withPeriodEdition(
   stack: Stack,
-  { platform, topology, service, preferred, ...article }: Article,
+  { platform, topology, ...article }: Article,
   plan: (settings: Settings) => PlanContent,
 ): Stack {
-  const periodPlan = (settings: Settings): PlanContent => {
-    const content = plan(settings);
-    const caveats = stack.settings.flatMap(({ name, defaults: { period } }) => {
-      const isChanged = name in settings && settings[name] !== period;
-      const isIgnored = isChanged && isDeepStrictEqual(content, plan({ ...settings, [name]: period }));
-      return isIgnored ? `The setting ${name} has no effect on these commands.` : [];
-    });
-    return { ...content, introduction: [...content.introduction, ...caveats] };
-  };
+  const { name, secretNames } = stack;
+  const periodSettings = stack.settings.map((each) => ({
+    ...each,
+    defaults: { current: periodDefault(each) },
+  }));
   return {
     ...stack,
-    article,
-    editions: ['current', 'period'],
-    get errata() {
-      return errataOf(stack.name);
+    plan: (settings, secrets) => ({ ...stack.plan(settings, secrets), errata: errataOf(name) }),
+    period: {
+      name,
+      article,
+      settings: periodSettings,
+      validate: (settings) => stack.validate(settings),
+      needs: (settings) => stack.needs?.(settings) ?? [],
+      secretNames,
+      topology,
+      platform: () => platform,
+      plan: (settings) => {
+        const content = withIgnoredSettingsNoted(plan, periodSettings, settings);
+        const head = { stack: name, edition: 'period', settings } as const;
+        return { ...completePlan(content, topology(settings), head), errata: errataOf(name) };
+      },
     },
-    topology: (edition, values) =>
-      edition === 'period' ? topology(values) : stack.topology(edition, values),
-    platform: (edition, values) => (edition === 'period' ? platform : stack.platform(edition, values)),
-    plan: (edition, settings, secrets) => ({
-      ...(edition === 'period'
-        ? completePlan(periodPlan(settings), topology(settings), { stack: stack.name, edition, settings })
-        : stack.plan(edition, settings, secrets)),
-      errata: errataOf(stack.name),
-    }),
-    service: (edition) => ({ ...stack.service(edition), ...(edition === 'period' && service) }),
-    preferredActive: (edition) =>
-      (edition === 'period' ? preferred : undefined) ?? stack.preferredActive(edition),
   };
+}
+
+/** Returns the plan, with a sentence in its introduction for each changed setting that it ignores. */
+function withIgnoredSettingsNoted(
+  plan: (settings: Settings) => PlanContent,
+  declared: readonly Setting[],
+  settings: Settings,
+): PlanContent {
+  const content = plan(settings);
+  const notes = declared.flatMap(({ name, defaults: { current } }) => {
+    const isChanged = name in settings && settings[name] !== current;
+    const isIgnored = isChanged && isDeepStrictEqual(content, plan({ ...settings, [name]: current }));
+    return isIgnored ? `The setting ${name} has no effect on these commands.` : [];
+  });
+  return { ...content, introduction: [...content.introduction, ...notes] };
 }
 
 /** Writes an article's drbd.conf, with the protocol and the resync rate of the settings. */

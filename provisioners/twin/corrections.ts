@@ -12,7 +12,7 @@ import type { Occasion, Reliance } from '../../lab/results/cluster/twin-facts.ts
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { checkEdit } from '../parts/guest/check-edit.ts';
-import { allEditions, oneOf } from '../parts/guest/setting-values.ts';
+import { oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockAgent, portblockStep } from '../parts/pacemaker/portblock-agent.ts';
@@ -26,7 +26,7 @@ export function agentsSetting({ configuration, system }: Layout): Setting {
     name: 'agents',
     description:
       "Which agents and units the twin runs. corrected: Debian's, with fixes for known bugs. packaged: Debian's, unchanged; the default if your files come from the twin's release of Debian.",
-    defaults: allEditions(debianReleaseOf(configuration) === system.release ? 'packaged' : 'corrected'),
+    defaults: { current: debianReleaseOf(configuration) === system.release ? 'packaged' : 'corrected' },
     schema: oneOf('corrected', 'packaged'),
   };
 }
@@ -36,7 +36,7 @@ const bugNames = Object.keys(packagedBugs) as BugName[];
 export const correctionsSetting: Setting = {
   name: 'corrections',
   description: `The bugs that the twin corrects although agents=packaged, joined with +: ${bugNames.join(', ')}.`,
-  defaults: allEditions(''),
+  defaults: { current: '' },
   schema: z
     .string()
     .regex(new RegExp(`^(?:(?:${bugNames.join('|')})(?:\\+|$))+$`), `expected some of ${bugNames.join('+')}`),

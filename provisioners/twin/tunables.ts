@@ -9,12 +9,7 @@ import type { SettingValue } from '../../lab/stack/plans/plan.ts';
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { secretStandIn } from '../../lab/util/text/secrets.ts';
-import {
-  allEditions,
-  millisecondsBetween,
-  secondsBetween,
-  wholeSecondsBetween,
-} from '../parts/guest/setting-values.ts';
+import { millisecondsBetween, secondsBetween, wholeSecondsBetween } from '../parts/guest/setting-values.ts';
 import { autoFailbackSetting, timeSettings } from '../parts/heartbeat/settings.ts';
 import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 import { defaultTokenMs, quorumDeviceDefaults } from '../../lab/software/corosync/timers.ts';
@@ -90,7 +85,7 @@ const valueCountOf = memoised(({ written }: Tunable) => new Set(written.map(({ v
 export const hasSeveralValues = (one?: Tunable): boolean => one !== undefined && valueCountOf(one) > 1;
 
 export function withDefault(setting: Omit<Setting, 'defaults'>, value: SettingValue): Setting {
-  return { ...setting, defaults: allEditions(value) };
+  return { ...setting, defaults: { current: value } };
 }
 
 function tunable(setting: Setting, option?: Option): Tunable {

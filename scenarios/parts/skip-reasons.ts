@@ -1,6 +1,6 @@
 import { hasReplicas, type FaultTargets } from '../../lab/stack/fault-targets.ts';
 import type { Scenario } from '../../lab/scenario.ts';
-import { mainWorkload, noFaultTargetsMessage } from '../../lab/stack/lookups.ts';
+import { mainWorkload } from '../../lab/stack/lookups.ts';
 
 type Cluster = Parameters<NonNullable<Scenario['unsuited']>>[0];
 
@@ -11,16 +11,8 @@ type Cluster = Parameters<NonNullable<Scenario['unsuited']>>[0];
 export function skippedWhere(
   reason: (targets: FaultTargets, cluster: Cluster) => string | undefined,
 ): NonNullable<Scenario['unsuited']> {
-  return (cluster) => {
-    const { stack, edition, settings } = cluster;
-    // Without fault targets, the scenario is always skipped.
-    const faultTargets = stack.faultTargets(edition, settings);
-    return faultTargets === undefined ? noFaultTargetsMessage(stack, edition) : reason(faultTargets, cluster);
-  };
+  return (cluster) => reason(cluster.stack.faultTargets(cluster.settings), cluster);
 }
-
-/** Skips only clusters that define nothing for faults to act on. */
-export const skipIfNoFaultTargets = skippedWhere(() => undefined);
 
 export const skipIfNoMount = skippedWhere(({ replication }) =>
   replication.mountPoint.startsWith('/') ? undefined : 'its servers mount no file system',
@@ -44,6 +36,6 @@ export function skipIfNoReplicatedWrites(cluster: Cluster): string | undefined {
   return skipIfNoReplicas(cluster) ?? (onlyConnects() ? 'its clients write nothing' : undefined);
 }
 
-export function serverCount({ stack, edition, settings }: Cluster): number {
-  return stack.topology(edition, settings).nodes.filter(({ role }) => role === 'server').length;
+export function serverCount({ stack, settings }: Cluster): number {
+  return stack.topology(settings).nodes.filter(({ role }) => role === 'server').length;
 }

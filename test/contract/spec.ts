@@ -10,8 +10,7 @@ export function specIn(home: string): LabSpec {
     home,
     name: quickCluster.name,
     stack: heartbeatSarge,
-    edition: 'current',
-    settings: resolveSettings(heartbeatSarge, 'current', quickCluster.settings),
+    settings: resolveSettings(heartbeatSarge, quickCluster.settings),
     provider: qemuProvider({ home }),
   };
 }

@@ -11,13 +11,12 @@ import { workFolder } from './rig.ts';
 describe('the stall meter [long]', () => {
   it('measures a server that is frozen for a known time to within one interval of the writer, most times', async () => {
     const home = join(workFolder, '.lab');
-    const settings = resolveSettings(heartbeatSarge, 'current', {});
+    const settings = resolveSettings(heartbeatSarge, {});
     const { lab } = await up(
       {
         home,
         name: 'heartbeat-sarge',
         stack: heartbeatSarge,
-        edition: 'current',
         settings,
         provider: qemuProvider({ home }),
       },

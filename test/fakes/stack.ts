@@ -35,15 +35,13 @@ export function fakeStack(changes: Partial<Stack> = {}): Stack {
   return {
     name: 'fake-stack',
     title: 'A stack in memory',
-    article: { title: '', author: '', date: '', language: 'en' },
-    editions: ['current'],
     settings: [],
     validate: () => [],
     topology: () => fakeTopology,
     platform: () => debian12,
-    plan: (edition, settings) => ({
+    plan: (settings) => ({
       stack: 'fake-stack',
-      edition,
+      edition: 'current',
       title: '',
       introduction: [],
       nodes: [],
@@ -51,7 +49,6 @@ export function fakeStack(changes: Partial<Stack> = {}): Stack {
       sections: [],
       errata: [],
     }),
-    errata: [],
     secretNames: ['authkeys'],
     faultTargets: () => fakeTargets,
     service: () => ({ address: '192.168.33.20', network: 'lan', tcpPort: 2049, path: '/export' }),
@@ -186,7 +183,7 @@ export function fakeSpec(lab: Lab, stack: Stack = fakeStack(), changes: Partial<
   };
   return {
     asked,
-    spec: { home, name: 'one', stack, edition: 'current', settings: { deadtime: 10 }, provider: heard },
+    spec: { home, name: 'one', stack, settings: { deadtime: 10 }, provider: heard },
     remove: () => {
       rmSync(home, { recursive: true });
     },

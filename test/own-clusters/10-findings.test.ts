@@ -1,6 +1,7 @@
 // The command itself, with the real tools. The cases for each rule are in test/unit/audit.
 import { expect } from 'chai';
 import { stacks } from '../../lab/cli/registry.ts';
+import { planOf } from '../unit/stack/plans/plan-of.ts';
 import { removeWorkFolder } from '../e2e/rig.ts';
 import {
   below,
@@ -49,7 +50,7 @@ describe('lab audit of a built-in stack', () => {
   const errata = { 'no-fencing': /stonith/i, 'address-before-export': /export-before-address/ };
   for (const stack of stacks)
     it(`agrees with the errata of ${stack.name}`, async () => {
-      const text = JSON.stringify(stack.errata);
+      const text = JSON.stringify(planOf('current', {}, stack).errata);
       const expected = Object.entries(errata).flatMap(([id, pattern]) => (pattern.test(text) ? id : []));
       const serious = (await findingsOf(stack.name)).filter(({ severity }) => severity === 'serious');
       // These two follow from DRBD without a fencing policy, which the errata do not list on its own.

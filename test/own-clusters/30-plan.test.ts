@@ -63,7 +63,7 @@ describe('the plan of a twin', () => {
         options: {},
       });
       const takeover = { cause: 'node-lost', from: 'app1', to: 'app2', emulated: true } as const;
-      const settings = resolveSettings(twin, 'current', {});
+      const settings = resolveSettings(twin, {});
       return JSON.stringify([twin.budget(takeover, settings), twin.phases(takeover, settings)]);
     };
     expect(await termsOf(filesOf('sbd')))
@@ -207,7 +207,7 @@ describe('the plan of a twin', () => {
       path,
       options: {},
     });
-    const cells = cellsOf(stack, 'current', { keepalive: 1 }, [{ name: 'deadtime', values: ['10', '20'] }]);
+    const cells = cellsOf(stack, { keepalive: 1 }, [{ name: 'deadtime', values: ['10', '20'] }]);
     expect(cells.map(({ settings }) => settings['asWritten'])).to.deep.equal(['initdead=60', 'initdead=60']);
   });
 
@@ -245,8 +245,7 @@ describe('the plan of a twin', () => {
       path,
       options: {},
     });
-    const delayMs = (given: object) =>
-      twin.waits(resolveSettings(twin, 'current', given)).failback?.afterReturnMs;
+    const delayMs = (given: object) => twin.waits(resolveSettings(twin, given)).failback?.afterReturnMs;
     expect(delayMs({})).to.equal(undefined);
     expect(delayMs({ preempt_delay: '90' })).to.be.within(93_000, 94_000);
   });
@@ -262,7 +261,7 @@ describe('the plan of a twin', () => {
     const path = folderWith(Object.fromEntries(files));
     const request = { name: 'web', path, options: { address: '192.0.2.100' } };
     const twin = twinOf(await readCluster(await collect(path), await tools()), request);
-    const settings = resolveSettings(twin, 'current', {});
+    const settings = resolveSettings(twin, {});
     await twin.audit?.();
     expect(twin.twin?.(settings).findings?.find(({ id }) => id === 'no-fencing')?.about).to.include('left');
     expect(twin.waits(settings).failback).to.deep.equal({
@@ -279,9 +278,8 @@ describe('the plan of a twin', () => {
       path,
       options: {},
     });
-    const settingsWith = (policy: string) => resolveSettings(twin, 'current', { 'drbd.fencing': policy });
-    const waits = (policy: string) =>
-      twin.faultTargets('current', settingsWith(policy))?.replication.waitsForFencing;
+    const settingsWith = (policy: string) => resolveSettings(twin, { 'drbd.fencing': policy });
+    const waits = (policy: string) => twin.faultTargets(settingsWith(policy)).replication.waitsForFencing;
     expect(['resource-only', 'resource-and-stonith'].map(waits)).to.deep.equal([false, true]);
     expect(
       twin.services(settingsWith('resource-only')).map(({ subjects }) => subjects?.slice(0, 3)),
@@ -512,7 +510,7 @@ describe('the plan of a twin', () => {
         await tools(),
       );
       const twin = twinOf(cluster, { name: 'web', path: '', options: {} });
-      return twin.manager(resolveSettings(twin, 'current', {})).failsBack;
+      return twin.manager(resolveSettings(twin, {})).failsBack;
     };
     expect(await failsBack('script "mountpoint /srv/web"\n weight -30')).to.equal(false);
     expect(await failsBack('script "mountpoint /srv/web"\n weight -5')).to.equal(true);
@@ -547,8 +545,8 @@ describe('the plan of a twin', () => {
     });
     const problems = async () => {
       const health = await membersOf(twin).health(
-        { topology: twin.topology('current'), machine },
-        resolveSettings(twin, 'current', {}),
+        { topology: twin.topology(), machine },
+        resolveSettings(twin, {}),
         { thorough: false },
       );
       return health.flatMap(({ what, ok, problem }) => (!ok && what.includes(' hears ') ? problem : []));
@@ -578,8 +576,8 @@ describe('the plan of a twin', () => {
         return Promise.resolve({ stdout: execSync(command).toString(), stderr: '', status: 0 });
       };
       const health = await membersOf(twin).health(
-        { topology: twin.topology('current'), machine: () => ({ exec }) },
-        resolveSettings(twin, 'current', {}),
+        { topology: twin.topology(), machine: () => ({ exec }) },
+        resolveSettings(twin, {}),
         { thorough: false },
       );
       return health.some(({ problem }) => problem?.endsWith('is in the FAULT state'));
@@ -610,13 +608,9 @@ describe('the plan of a twin', () => {
           stderr: '',
           status: 0,
         });
-      const settings = resolveSettings(
-        twin,
-        'current',
-        where ? { [`${where}.failure-timeout`]: `${seconds}s` } : {},
-      );
+      const settings = resolveSettings(twin, where ? { [`${where}.failure-timeout`]: `${seconds}s` } : {});
       const health = await membersOf(twin).health(
-        { topology: twin.topology('current'), machine: () => ({ exec }) },
+        { topology: twin.topology(), machine: () => ({ exec }) },
         settings,
         { thorough: false },
       );

@@ -14,7 +14,7 @@ async function firstPhasesOf(files: Files, set: Settings = {}) {
   const tools = toolsIn(await ensureTools(silent, signal), signal);
   const path = folderWith(files);
   const twin = twinOf(await readCluster(await collect(path), tools), { name: 'twin', path, options: {} });
-  const defaults = resolveSettings(twin, 'current', {});
+  const defaults = resolveSettings(twin, {});
   return twin
     .phases({ cause: 'planned', from: 'san1', to: 'san2', emulated: true }, { ...defaults, ...set })
     .slice(0, 2)

@@ -89,7 +89,7 @@ export async function realCluster(stackName: string, given: Record<string, strin
     /** Runs some work, and returns a capture of the clients' network during it. */
     capture: async <T>(work: () => Promise<T>) => {
       const file = join(workFolder, `${name}-${Date.now()}.pcap`);
-      const id = await machines.fabric?.startCapture(stack.service('current').network, file);
+      const id = await machines.fabric?.startCapture(stack.service().network, file);
       const result = await work();
       if (id !== undefined) await machines.fabric?.stopCapture(id);
       return { ...result, file };

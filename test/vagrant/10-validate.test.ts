@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { existsSync } from 'node:fs';
+import { editionsOf } from '../../lab/stack/editions.ts';
 import { stacks } from '../../lab/cli/registry.ts';
 import type { VagrantProvider } from '../../lab/vagrantfile/request.ts';
 import { vagrantfile } from '../../Vagrantfile.ts';
@@ -42,7 +43,7 @@ async function expectValid(
 for (const provider of vagrantProviders)
   describe(`Vagrant itself, with ${provider}`, () => {
     for (const stack of stacks)
-      for (const edition of stack.editions) {
+      for (const { edition } of editionsOf(stack)) {
         const long =
           edition === 'current' && (provider === 'virtualbox' || stack === firstStack()) ? '' : ' [long]';
         it(`finds no fault with ${stack.name}, ${edition} edition${long}`, async () => {

@@ -122,7 +122,7 @@ export async function writingThrough(
   event: () => Promise<unknown>,
 ): Promise<{ failures: number; stallSeconds: number }> {
   const stack = stackNamed(name);
-  const { kind, directory } = mainWorkload(stack, resolveSettings(stack, 'current', {}));
+  const { kind, directory } = mainWorkload(stack, resolveSettings(stack, {}));
   const file = `${directory}/test-${Date.now()}-$n`;
   const http = perlCommand(
     guestProgram(new URL('../../provisioners/parts/web/http-request.pl', import.meta.url)),

@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Hunt } from '../../results/hunts/hunt.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
-import { faultTargetsOf } from '../../stack/lookups.ts';
 import { actionsFor } from './actions.ts';
 
 /**
@@ -28,6 +27,6 @@ export function newSearch(spec: LabSpec, jobs: number): Omit<Hunt, 'stack' | 'na
   };
 }
 
-export function possibleActions({ stack, edition, settings }: LabSpec): string[] {
-  return actionsFor(faultTargetsOf(stack, edition, settings));
+export function possibleActions({ stack, settings }: LabSpec): string[] {
+  return actionsFor(stack.faultTargets(settings));
 }

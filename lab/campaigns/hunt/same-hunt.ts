@@ -5,9 +5,12 @@ import { shortHash } from '../../util/ids/short-hash.ts';
 import { idsIn, mayBeSame, withId, withoutIds } from '../../util/text/hidden-id.ts';
 import { mergeByCause } from './findings.ts';
 
-/** The ids of commands follow the hash, because they differ between the computers that run the shards. */
-export function clusterHash({ stack, ownStack, edition, settings, maxStallSeconds }: LabSpec): string {
-  const cluster = JSON.stringify([ownStack?.plan ?? stack.name, edition, settings, maxStallSeconds]);
+/**
+ * The ids of commands follow the hash, because they differ between the computers that run the shards.
+ * Stored hunts have this hash, so what goes into it must not change.
+ */
+export function clusterHash({ stack, ownStack, settings, maxStallSeconds }: LabSpec): string {
+  const cluster = JSON.stringify([ownStack?.plan ?? stack.name, 'current', settings, maxStallSeconds]);
   return idsIn(cluster).reduce(withId, shortHash(withoutIds(cluster), 12));
 }
 

@@ -12,7 +12,6 @@ import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunt
 import { rethrowAsClusterFailure, runWithRetries } from '../../stack/repair-commands.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
 import type { FaultTargets } from '../../stack/fault-targets.ts';
-import { noFaultTargetsMessage } from '../../stack/lookups.ts';
 import { lacksDisk, runningServers, type ClusterState } from '../../results/state/cluster-state.ts';
 import { named } from '../../util/input/did-you-mean.ts';
 import {
@@ -60,10 +59,9 @@ export function scenarioOf({ name, title, expect, steps }: NamedSteps): Scenario
     needs: ['power', 'pause', 'network-rules'],
     // Returns why the steps cannot run on this stack, if so. The faults are built here only to validate their
     // options.
-    unsuited: ({ stack, edition, settings }) => {
-      const targets = stack.faultTargets(edition, settings);
-      if (targets === undefined) return noFaultTargetsMessage(stack, edition);
-      const topology = stack.topology(edition, settings);
+    unsuited: ({ stack, settings }) => {
+      const targets = stack.faultTargets(settings);
+      const topology = stack.topology(settings);
       const [active = '', standby = ''] = topology.nodes.flatMap((node) =>
         node.role === 'server' ? node.name : [],
       );

@@ -13,7 +13,6 @@ const Label = z
   .string()
   .regex(/^[a-z0-9]+(-[a-z0-9]+)*$/, 'must consist of lower-case letters, digits and single hyphens')
   .max(20)
-  .refine((label) => label !== 'period' && label !== 'current', 'must not be the name of an edition')
   .describe('Name of this variant of the stack');
 const ScenarioNames = z.array(z.string()).min(1);
 const SettingValues = z.record(z.string(), z.unknown());

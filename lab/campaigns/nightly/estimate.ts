@@ -15,7 +15,7 @@ export interface MeasuredTimes {
   isFrozen(cell: CellToEstimate): boolean;
 }
 
-type CellToEstimate = Pick<NightCell, 'stack' | 'edition' | 'label' | 'scenario'> & {
+type CellToEstimate = Pick<NightCell, 'stack' | 'label' | 'scenario'> & {
   /** All settings, defaults included. */
   all: Settings;
 };

@@ -55,7 +55,7 @@ function isOverridden({ stack, scenario }: Exclusion, asked: Names): boolean {
 
 export function excludes(
   { stack, scenario }: Exclusion,
-  cell: Pick<NightCell, 'stack' | 'edition' | 'label' | 'scenario'>,
+  cell: Pick<NightCell, 'stack' | 'label' | 'scenario'>,
 ): boolean {
   const stackMatches = [wildcard, cell.stack, variantNameOf(cell)].includes(stack);
   const scenarioMatches = [wildcard, cell.scenario].includes(scenario);

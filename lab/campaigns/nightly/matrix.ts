@@ -5,7 +5,6 @@ import { ensureProviderSupports, whyUnsupported } from '../../stack/provider-sup
 import { HostError, LabError, UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean, named } from '../../util/input/did-you-mean.ts';
 import { cellKey, type NightCell } from '../../results/nights/night.ts';
-import type { Edition } from '../../stack/plans/plan.ts';
 import type { Provider } from '../../provider.ts';
 import type { Scenario } from '../../scenario.ts';
 import { checkedSettings, flattenSettings, resolveSettings } from '../../stack/settings.ts';
@@ -99,15 +98,14 @@ function scenarioNamed(name: string, known: KnownParts, where: string): Scenario
 /** Returns the part of the matrix that belongs to one variant. */
 function rowOf(variant: Variant, input: MatrixInput): Matrix {
   const { loaded, choice, known } = input;
-  const { stack, edition, editionLine, label } = variant;
+  const { stack, label } = variant;
   const values = settingsOf(loaded, choice, variant);
-  ensureImage(stack, edition, known.provider, editionLine);
-  const refusal = refusalOf(known.provider, { stack, edition, settings: values.settings });
+  const refusal = refusalOf(known.provider, { stack, settings: values.settings });
   if (refusal === undefined) return pairWithScenarios(variant, values, input);
 
   const isNamedByUser = (choice.stacks ?? loaded.config.stacks ?? loaded.defaultStack) !== undefined;
   if (isNamedByUser) throw refusal;
-  const cell = cellKey({ stack: stack.name, edition, label, scenario: '*' });
+  const cell = cellKey({ stack: stack.name, label, scenario: '*' });
   return { cells: [], without: [{ cell, why: refusal.message, isUnsupported: true }] };
 }
 
@@ -116,7 +114,7 @@ function pairWithScenarios(
   { explicit, settings }: VariantSettings,
   { loaded, choice, known, exclusions, commonScenarios }: MatrixInput,
 ): Matrix {
-  const { entry, stack, edition, label, at } = variant;
+  const { entry, stack, label, at } = variant;
   const lineOfScenario = (i: number): string => loaded.lineOf([...at, 'scenarios', i]);
   const listed = entry.scenarios?.map((name, i) => scenarioNamed(name, known, lineOfScenario(i)));
   // If the entry lists its own scenarios, --scenarios can only narrow that list.
@@ -125,14 +123,14 @@ function pairWithScenarios(
 
   const row: Matrix = { cells: [], without: [] };
   for (const scenario of new Set(wanted)) {
-    const names = { stack: stack.name, edition, label, scenario: scenario.name };
+    const names = { stack: stack.name, edition: 'current', label, scenario: scenario.name } as const;
     const key = cellKey(names);
     const exclusion = exclusions.find((each) => excludes(each, names));
     if (exclusion !== undefined) {
       row.without.push({ cell: key, why: `excluded at ${exclusion.line}`, isExcluded: true });
       continue;
     }
-    const obstacle = obstacleTo(scenario, known.provider, { stack, edition, settings });
+    const obstacle = obstacleTo(scenario, known.provider, { stack, settings });
     if (obstacle === undefined) {
       const cell = { key, ...names, settings: explicit, repeats };
       row.cells.push({ cell, stack, scenario, settings });
@@ -153,7 +151,7 @@ function pairWithScenarios(
 function obstacleTo(
   scenario: Scenario,
   provider: KnownParts['provider'],
-  cluster: { stack: Stack; edition: Edition; settings: Settings },
+  cluster: { stack: Stack; settings: Settings },
 ): { why: string; isUnsupported?: true } | undefined {
   const unsupported = whyUnsupported(provider, scenario.needs);
   if (unsupported !== undefined) return { why: unsupported, isUnsupported: true };
@@ -204,7 +202,7 @@ function refuseUnusedSettings(
 function settingsOf(
   { config, lineOf, defaultStack }: LoadedNightConfig,
   choice: NightOverrides,
-  { entry, stack, edition, at }: Variant,
+  { entry, stack, at }: Variant,
 ): VariantSettings {
   const stackHas = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
   const fromCli = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => stackHas(name)));
@@ -216,7 +214,7 @@ function settingsOf(
     ...fromCli,
   };
   try {
-    const settings = resolveSettings(stack, edition, overrides);
+    const settings = resolveSettings(stack, overrides);
     const explicit = Object.keys(overrides).flatMap((name) => {
       const value = settings[name];
       return value === undefined ? [] : [[name, value] as const];
@@ -231,19 +229,10 @@ function settingsOf(
   }
 }
 
-/** @throws UsageError for an edition that the provider has no image for */
-function ensureImage(stack: Stack, edition: Edition, provider: Pick<Provider, 'name'>, where: string): void {
-  if (provider.name !== 'qemu' || stack.platform(edition).image !== undefined) return;
-  throw new UsageError(
-    `${where}: the ${edition} edition of ${stack.name} cannot run on qemu: there is no image for its operating system`,
-    `'lab plan ${stack.name} --edition ${edition}' prints its steps`,
-  );
-}
-
 /** Returns why the provider cannot run a cluster on this host; undefined if it can. */
 function refusalOf(
   provider: KnownParts['provider'],
-  cluster: { stack: Stack; edition: Edition; settings: Settings },
+  cluster: { stack: Stack; settings: Settings },
 ): HostError | undefined {
   try {
     ensureProviderSupports(provider, cluster.stack, cluster.settings);

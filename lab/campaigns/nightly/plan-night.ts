@@ -82,7 +82,6 @@ export async function planNight(
       ({ description, state }) =>
         description.name === labNameOf(cell) &&
         description.stack === cell.stack &&
-        description.edition === cell.edition &&
         description.provider === provider.name &&
         description.snapshot !== null &&
         state !== 'damaged' &&
@@ -97,7 +96,7 @@ export async function planNight(
   });
   const byKey = new Map(planned.map((each) => [each.cell.key, each]));
   const host = await freeOnHost({ cache, labs: home }, expected.accelerator);
-  const clusters = planned.map(({ cell, stack, settings }) => stack.topology(cell.edition, settings));
+  const clusters = planned.map(({ stack, settings }) => stack.topology(settings));
   const room = jobsThatFit(jobs, host, clusters);
   if (room.note !== undefined) note(room.note);
   // The judgement reports a baseline that cannot be read.

@@ -3,6 +3,7 @@ import type { Provider } from '../../provider.ts';
 import { withCommands } from '../../results/command-settings.ts';
 import { isRunOf, type Night, type NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
+import { ensureEditionRuns } from '../../stack/editions.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { nightNamed, readNights } from '../../store/night-files.ts';
 import { openStore } from '../../store/open-store.ts';
@@ -181,6 +182,7 @@ export function ensureSameHost(night: Night, hostClass: string): void {
 function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCell[]): PlannedCell[] {
   return cells.map(({ estimate: _estimate, builtInFailure: _failure, ...cell }) => {
     const stack = named('stack', cell.stack, stacks);
+    ensureEditionRuns(stack, cell.edition);
     const scenario = named('scenario', cell.scenario, scenarios);
     // Older nights have whole commands.
     const concealed = { ...cell, settings: withCommands(cell.settings, concealedCommand) };
@@ -188,7 +190,7 @@ function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCel
       cell: concealed,
       stack,
       scenario,
-      settings: resolveSettings(stack, cell.edition, cell.settings),
+      settings: resolveSettings(stack, cell.settings),
     };
   });
 }

@@ -86,7 +86,6 @@ async function runWith(
         name,
         stack,
         ...(ownStack && { ownStack }),
-        edition: cell.edition,
         settings,
         provider,
         maxStallSeconds: night.maxStallSeconds,

@@ -16,7 +16,7 @@ export function parseShard(text: string): Shard {
   );
 }
 
-type Splittable = Pick<NightCell, 'key' | 'stack' | 'edition' | 'label' | 'scenario' | 'repeats'>;
+type Splittable = Pick<NightCell, 'key' | 'stack' | 'label' | 'scenario' | 'repeats'>;
 
 /**
  * Splits cells into `of` shards of about the same duration. Each shard gets few labs, because it has to

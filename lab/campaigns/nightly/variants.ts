@@ -1,24 +1,21 @@
 import { variantNameOf } from '../../results/nights/night.ts';
 import type { Stack } from '../../stack.ts';
-import type { Edition } from '../../stack/plans/plan.ts';
+import { ensureEditionRuns } from '../../stack/editions.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean, named } from '../../util/input/did-you-mean.ts';
 import type { YamlPath } from '../../util/input/yaml.ts';
 import type { LoadedNightConfig, StackEntry } from './config.ts';
 
-/** A stack with an edition and settings, and the path of its entry in nightly.yaml (`at`). */
+/** A stack with its settings, and the path of its entry in nightly.yaml (`at`). */
 export interface Variant {
   entry: StackEntry;
   stack: Stack;
-  edition: Edition;
-  /** The file and line that set the edition, for messages. */
-  editionLine: string;
   label: string | null;
   at: YamlPath;
 }
 
-export function nameOf({ stack, edition, label }: Variant): string {
-  return variantNameOf({ stack: stack.name, edition, label });
+export function nameOf({ stack, label }: Variant): string {
+  return variantNameOf({ stack: stack.name, label });
 }
 
 /** Returns the variants in nightly.yaml, or all stacks if it lists none. @throws UsageError */
@@ -75,11 +72,7 @@ function variantOf(
   const inLabYaml =
     entry.edition === undefined && defaultStack?.name === stack.name ? defaultStack : undefined;
   const edition = entry.edition ?? inLabYaml?.edition ?? 'current';
-  const editionLine = inLabYaml?.lineOf(['edition']) ?? lineOf([...at, 'edition']);
-  if (stack.editions.includes(edition))
-    return { entry, stack, edition, editionLine, label: entry.label ?? null, at };
-  throw new UsageError(
-    `${editionLine}: ${stack.name} has no edition ${edition}`,
-    `available: ${stack.editions.join(' and ')}`,
-  );
+  const line = inLabYaml?.lineOf(['edition']) ?? lineOf([...at, 'edition']);
+  ensureEditionRuns(stack, edition, `${line}: `);
+  return { entry, stack, label: entry.label ?? null, at };
 }

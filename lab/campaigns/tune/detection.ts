@@ -9,7 +9,7 @@ import type { PauseLimit } from '../../stack.ts';
 import { withAssignments } from '../../stack/settings.ts';
 import type { Change, DetectionRules } from './subject.ts';
 
-type Cluster = Pick<LabSpec, 'stack' | 'edition' | 'settings'>;
+type Cluster = Pick<LabSpec, 'stack' | 'settings'>;
 
 function pauseLimitsOf({ stack, settings }: Pick<Cluster, 'stack' | 'settings'>): readonly PauseLimit[] {
   const { pauseLimits, detectionMs, heartbeatIntervalMs } = stack.manager(settings);
@@ -87,8 +87,7 @@ function withFurtherRisk(change: Change | undefined, { furtherRisk }: DetectionR
 
 const detectionMsOf = ({ stack, settings }: Cluster): number => stack.manager(settings).detectionMs;
 
-const fences = ({ stack, edition, settings }: Cluster): boolean =>
-  stack.faultTargets(edition, settings)?.fences === true;
+const fences = ({ stack, settings }: Cluster): boolean => stack.faultTargets(settings).fences;
 
 function withAdvice(cluster: Cluster, { set = [] }: Advice): Cluster {
   const stack = { ...cluster.stack, validate: () => [] };

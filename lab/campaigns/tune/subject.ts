@@ -26,7 +26,7 @@ export interface DetectionRules {
   /** Says why the timer must not be shortened, e.g. because a cloud asks for it. */
   whyKeepDetection?: string | undefined;
   /** Says why the timer must not be as long as it is in this cluster; undefined if it may. */
-  whyNotLonger?: (changed: Pick<LabSpec, 'stack' | 'edition' | 'settings'>) => string | undefined;
+  whyNotLonger?: (changed: Pick<LabSpec, 'stack' | 'settings'>) => string | undefined;
   /** A risk that any new value has. */
   furtherRisk?: string | undefined;
 }

@@ -10,7 +10,7 @@ import { asSentence } from '../../util/text/sentence.ts';
 import { checkpoint } from '../../util/time/checkpoint.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { LabConfig } from '../labs/config.ts';
-import type { PlanRequest } from '../labs/request.ts';
+import type { ClusterRequest } from '../labs/request.ts';
 import { twinFrom } from '../load/load-twin.ts';
 import { askAboutConfigurations, type OpenedCluster } from '../load/open-cluster.ts';
 import { scenarioNamed } from '../registry.ts';
@@ -20,7 +20,7 @@ export interface AuditRequest {
   path: string;
   cwd: string;
   /** The built-in stack that the files belong to, if any. */
-  builtIn?: PlanRequest | undefined;
+  builtIn?: ClusterRequest | undefined;
   /** The words that follow `--stack` in suggested commands. */
   stackArguments: readonly string[];
   signal?: AbortSignal;
@@ -81,11 +81,11 @@ function acceptancesOf({ accept = [], lineNumberOf }: LabConfig) {
 async function planTwin(
   opened: OpenedCluster,
   { path, cwd, signal }: AuditRequest,
-): Promise<{ subject?: PlanRequest; twinNotes: AuditFinding[] }> {
+): Promise<{ subject?: ClusterRequest; twinNotes: AuditFinding[] }> {
   try {
     const stack = await twinFrom(opened, path, cwd);
     await checkpoint(signal);
-    const settings = resolveSettings({ ...stack, validate: () => [] }, 'current', {});
+    const settings = resolveSettings({ ...stack, validate: () => [] }, {});
     const twinNotes = (stack.twin?.(settings).standIns ?? []).map((each) =>
       finding('stand-in', 'note', each, {
         message: each.text,
@@ -94,7 +94,7 @@ async function planTwin(
         isRoutine: each.isRoutine === true,
       }),
     );
-    return { subject: { stack, edition: 'current', settings }, twinNotes };
+    return { subject: { stack, settings }, twinNotes };
   } catch (error) {
     if (!(error instanceof NoTwinError)) throw error;
     const { cib } = opened.cluster.configurations[0];

@@ -10,6 +10,7 @@ import { topics } from './list.ts';
 import { namedFaults } from '../../faults/parts/catalogue.ts';
 import { listFormats } from '../nights/night-list.ts';
 import { providers, scenarios, stacks } from '../registry.ts';
+import { editions } from '../../stack/editions.ts';
 import { knownCommands } from '../load-commands.ts';
 import type { CommandModel, CompletionModel, OptionModel, Values } from '../completion/model.ts';
 
@@ -70,15 +71,11 @@ const valuesByName: Readonly<Record<string, Values>> = {
   provider: words(providers.map((provider) => provider.name)),
   product: words(products),
   platform: words(platformNames),
-  edition: words(['current', 'period']),
+  edition: words(editions),
   // The formats of `plan`, `audit` and `nightly`, because a flag has the same completions in every command.
   format: words(['md', 'sh', 'json', 'sarif', ...listFormats]),
   set: words(stacks.flatMap((stack) => stack.settings.map((setting) => `${setting.name}=`))),
-  node: words(
-    stacks.flatMap((stack) =>
-      stack.editions.flatMap((edition) => stack.topology(edition).nodes.map((node) => node.name)),
-    ),
-  ),
+  node: words(stacks.flatMap((stack) => stack.topology().nodes.map((node) => node.name))),
   topic: words(topics),
   action: words(baselineActions),
   shell: words(shells),

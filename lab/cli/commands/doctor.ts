@@ -84,7 +84,7 @@ export async function inspectHost(
   const host = thisHost(env);
   const cache = cacheFolder(env);
   const folders = { cache, labs: labsHome(cwd) };
-  const nodes = stacks[0]?.topology('current').nodes ?? [];
+  const nodes = stacks[0]?.topology().nodes ?? [];
   const [found, candidates, kvm] = await Promise.all([
     findRequirements(host),
     vagrantCandidates(env, askedName),
@@ -103,7 +103,7 @@ export async function inspectHost(
     folders,
     machineFolder: hasVirtualbox ? await machineFolder(env) : undefined,
     neededMemoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
-    imageIsBuilt: stacks[0] !== undefined && (await imageIsBuilt(cache, stacks[0].platform('current'))),
+    imageIsBuilt: stacks[0] !== undefined && (await imageIsBuilt(cache, stacks[0].platform())),
     namespaces: canTryNamespaces ? ((await namespaceRefusal(host)) ?? 'allowed') : 'not tested',
     sandboxRefusal:
       host.platform === 'linux' && process.arch === 'x64' && isInstalled('unshare')

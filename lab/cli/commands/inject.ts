@@ -8,7 +8,6 @@ import { assignments, parseSecondsToMs } from '../options.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
-import { faultTargetsOf } from '../../stack/lookups.ts';
 
 /**
  * Some faults expire even without `lab heal`. They last this long, or twice the time of --for if that is
@@ -43,8 +42,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         throw new UsageError(`${name} needs --for, because it ends with this command`, 'e.g. --for 30');
       const spec = await specOf(await existingLab(context, options), context);
       ensureNodeExists(spec, node);
-      const targets = faultTargetsOf(spec.stack, spec.edition, spec.settings);
-      const topology = spec.stack.topology(spec.edition, spec.settings);
+      const targets = spec.stack.faultTargets(spec.settings);
+      const topology = spec.stack.topology(spec.settings);
       const ttlMs = Math.max(minimumTtlMs, 2 * (holdMs ?? 0));
       const fault = faultType.make(optionsOf(name, words), { node, targets, topology }, { ttlMs });
       const proof = await withProgress(context, options, (progress) =>

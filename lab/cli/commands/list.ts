@@ -5,6 +5,7 @@ import { labsHome } from '../../run/cluster/lab-folder.ts';
 import { providerCapabilities } from '../../provider.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
+import { editionsOf, periodDefault } from '../../stack/editions.ts';
 import { repairWindow } from '../../results/clients/final-repair.ts';
 import { openStore } from '../../store/open-store.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
@@ -129,14 +130,14 @@ function faultRows({ name, summary, options }: NamedFault): Row[] {
 /** The table has a column of defaults for each edition, or a single one. JSON always has both editions. */
 function settingListing(stack: Stack): Listing {
   const listed = stack.settings.filter(({ isOptional, defaults }) => !isOptional || defaults.current !== '');
-  const data = [...listed, ...applicationSettings].map(({ name, unit, defaults, description }) => ({
-    name,
-    unit: unit ?? '',
-    current: defaults.current,
-    period: defaults.period,
-    description,
+  const data = [...listed, ...applicationSettings].map((setting) => ({
+    name: setting.name,
+    unit: setting.unit ?? '',
+    current: setting.defaults.current,
+    period: periodDefault(setting),
+    description: setting.description,
   }));
-  if (stack.editions.includes('period')) return { data, rows: data };
+  if (stack.period !== undefined) return { data, rows: data };
   const rows = data.map(({ name, unit, current, description }) => ({
     name,
     unit,
@@ -260,15 +261,15 @@ export type StackRuns = ReturnType<typeof stackRuns>;
  * Returns the latest passed and the latest failed run of each edition. `runs` must be sorted oldest first.
  */
 export function stackRuns(stack: Stack, runs: readonly RunSummary[]) {
-  const { name, title, article = null } = stack;
-  const editions = stack.editions.map((edition) => {
+  const { name, title, period } = stack;
+  const editions = editionsOf(stack).map(({ edition, blueprint }) => {
     const editionRuns = runs.filter((run) => run.stack === name && run.edition === edition);
     const newestPass = newest(editionRuns, 'pass');
     const newestFail = newest(editionRuns, 'fail');
     const ran = newestPass !== null || newestFail !== null;
-    return { edition, platform: stack.platform(edition).name, ran, newestPass, newestFail };
+    return { edition, platform: blueprint.platform().name, ran, newestPass, newestFail };
   });
-  return { name, title, article, editions };
+  return { name, title, article: period?.article ?? null, editions };
 }
 
 function newest(runs: readonly RunSummary[], verdict: RunSummary['verdict']) {

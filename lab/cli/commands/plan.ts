@@ -4,7 +4,7 @@ import type { Plan } from '../../stack/plans/plan.ts';
 import { renderMarkdown } from '../../stack/plans/markdown.ts';
 import { renderShell } from '../../stack/plans/shell.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { choiceOf, oneStack, withStackArgument } from '../options.ts';
+import { choiceOf, editionOption, oneStack, withStackArgument } from '../options.ts';
 import { print, printJson } from '../output.ts';
 import { planRequest } from '../labs/request.ts';
 import { writeOut, type OutFile } from '../write-out.ts';
@@ -21,7 +21,7 @@ export const examples: Examples = [
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
-  withStackArgument(subcommand)
+  withStackArgument(subcommand, editionOption)
     .description('Print the provisioning steps of a cluster as a runbook, as shell scripts or as JSON.')
     .option('--format <format>', 'md (runbook), sh (one script per node) or json', 'md')
     .option('--out <dir>', 'write the files to this folder instead: runbook.md, <node>.sh or plan.json')
@@ -30,9 +30,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const options = command.optsWithGlobals();
       const format = options.json === true ? 'json' : choiceOf(formats, options.format, 'unknown format');
       const asked = { ...options, stack: oneStack(stackName, options.stack) ?? context.env['LAB_STACK'] };
-      const { stack, edition, settings } = await planRequest(context, asked);
-      const placeholders = Object.fromEntries(stack.secretNames.map((name) => [name, `<${name}>`]));
-      const plan = stack.plan(edition, settings, placeholders);
+      const { blueprint, settings } = await planRequest(context, asked);
+      const placeholders = Object.fromEntries(blueprint.secretNames.map((name) => [name, `<${name}>`]));
+      const plan = blueprint.plan(settings, placeholders);
       const files = filesOf(plan, format);
       if (options.out === undefined) {
         if (format === 'json') printJson(context, plan);

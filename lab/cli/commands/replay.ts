@@ -111,7 +111,7 @@ async function replayOf(
   const isSameLab = known !== undefined && !isFromOlderVersion(known) && hasRunOn(record, known);
   const current = {
     qemu: (await spec.provider.expectedHost?.())?.host['qemu'],
-    image: isSameLab ? undefined : imageId(platformOf(spec.stack, record.edition, spec.settings)),
+    image: isSameLab ? undefined : imageId(platformOf(spec.stack, spec.settings)),
   };
   ensureSameVersions(record, current, commandToRecord(record, file));
   return { spec, provider, recorded: record, scenario, repeat: timingOf(record.blow), isSameLab };

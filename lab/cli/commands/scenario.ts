@@ -3,7 +3,7 @@ import { UsageError } from '../../util/errors.ts';
 import type { RunRecord } from '../../results/record.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import {
-  editionOption,
+  currentEditionOption,
   keepFailedOption,
   maxStallOf,
   oneStack,
@@ -45,7 +45,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .description('Run failure scenarios. Each one starts from a healthy cluster and ends with a verdict.')
     .argument('[scenario...]', 'names (see: lab list scenarios), patterns, or files with your own scenarios')
     .addOption(stackOption)
-    .addOption(editionOption)
+    .addOption(currentEditionOption)
     .addOption(setOption);
   withRunOptions(base)
     .option('--failed', 'repeat the newest runs that did not pass, with the same settings and timing')
@@ -133,7 +133,7 @@ async function planBatch(
   const chosen = [...selection.named];
   // Skip scenarios that only matched a pattern and do not apply to this stack. `unsuited` returns the reason.
   for (const scenario of selection.matched) {
-    const why = scenario.unsuited?.({ stack: spec.stack, edition: spec.edition, settings: spec.settings });
+    const why = scenario.unsuited?.({ stack: spec.stack, settings: spec.settings });
     if (why === undefined) chosen.push(scenario);
     else printNote(context, `note: ${scenario.name} is skipped: ${why}`);
   }

@@ -19,7 +19,7 @@ import { keptClusterHelp, isWorthKeeping } from '../labs/kept-cluster.ts';
 import { listLabs } from '../labs/known-labs.ts';
 import {
   collect,
-  editionOption,
+  currentEditionOption,
   keepFailedOption,
   oneStack,
   outOption,
@@ -58,7 +58,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .argument('<scenario>', 'name of the scenario (see: lab list scenarios), or a file with your own')
     .argument('[stack]', 'same as --stack')
     .addOption(stackOption)
-    .addOption(editionOption)
+    .addOption(currentEditionOption)
     .option('--set <name=a,b,c>', 'a setting and the values to try; repeatable', collect);
   withRunOptions(base)
     .addOption(keepFailedOption)
@@ -74,7 +74,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const repeat = repeatOf(options.repeat);
       const seed = seedOf(options.seed, repeat) ?? randomInt(2 ** 32);
       const { spec, givenSettings } = await sweepLab(context, { ...options, stack });
-      const cells = cellsOf(spec.stack, spec.edition, givenSettings, axesOf(spec.stack, options.set ?? []));
+      const cells = cellsOf(spec.stack, givenSettings, axesOf(spec.stack, options.set ?? []));
       for (const { settings } of cells) ensureSuited(scenario, { ...spec, settings });
       for (const { settings } of cells) ensureProviderSupports(spec.provider, spec.stack, settings);
       await ensureNameIsFree(spec);
@@ -154,7 +154,7 @@ function estimateTotal(
   repeat: number,
   earlier: readonly RunRecord[],
 ): { seconds: number; basis: string } {
-  const { stack, edition } = spec;
+  const { stack } = spec;
   const known = {
     durations: durationsOf({ cache: cacheFolder(env) }),
     isVirtual: false,
@@ -162,7 +162,7 @@ function estimateTotal(
     isFrozen: () => false,
   };
   const estimates = cells.map(({ settings }) =>
-    estimateOf({ stack: stack.name, edition, label: null, scenario, all: settings }, known),
+    estimateOf({ stack: stack.name, label: null, scenario, all: settings }, known),
   );
   const labCount = new Set(cells.map((cell) => labKeyOf(spec, cell))).size;
   const provisionSeconds = estimates[0]?.provisionSeconds ?? 0;

@@ -54,7 +54,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const data = {
         name: spec.name,
         stack: spec.stack.name,
-        edition: spec.edition,
+        edition: 'current',
         settings: spec.settings,
         provider: { name: spec.provider.name, why: provider.why },
         accelerator: lab.accelerator,

@@ -9,7 +9,7 @@ import { providerCapabilities } from '../../provider.ts';
 import type { VagrantProvider, VagrantfileRequest } from '../../vagrantfile/request.ts';
 import { configFile, readConfig } from '../labs/config.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { oneStack, withStackArgument, choiceOf } from '../options.ts';
+import { editionOption, oneStack, withStackArgument, choiceOf } from '../options.ts';
 import { printResult } from '../output.ts';
 import { checkedName } from '../labs/lab-name.ts';
 import { planRequest, type PlanRequest } from '../labs/request.ts';
@@ -28,7 +28,7 @@ export const examples: Examples = [
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
-  withStackArgument(subcommand)
+  withStackArgument(subcommand, editionOption)
     .description('Write a Vagrantfile for a cluster, for VirtualBox or libvirt.')
     .option('--box <name>', "Vagrant box (default: from lab.yaml, then one made from Debian's cloud image)")
     .option('--box-version <version>', 'version of the box, e.g. 12.20240905.1 or "~> 12.0"')
@@ -50,23 +50,23 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const config = await readConfig(context.cwd);
       const provider = checkedProvider(options.provider ?? config.provider);
       const asked = { ...options, stack: oneStack(stackName, options.stack) ?? context.env['LAB_STACK'] };
-      const { stack, edition, settings } = await planRequest(context, asked);
-      if (stack.twin !== undefined)
+      const { blueprint, settings } = await planRequest(context, asked);
+      if (blueprint.twin !== undefined)
         throw new UsageError(
-          `${stack.name} is a twin, and twins have no Vagrantfile`,
+          `${blueprint.name} is a twin, and twins have no Vagrantfile`,
           'start it with lab up',
         );
-      const platform = stack.platform(edition, settings);
+      const platform = blueprint.platform(settings);
       const request = {
-        lab: checkedName(options.name ?? stack.name),
-        topology: stack.topology(edition, settings),
+        lab: checkedName(options.name ?? blueprint.name),
+        topology: blueprint.topology(settings),
         platform,
         provider,
         box: chosenBox(options, platform, provider, config.boxes?.[platform.name]),
         options: { sources: sourcesWithoutSecrets(config.image ?? {}, context.cwd) },
       };
       const { out, force = false } = options;
-      const files = filesOf({ stack, edition, settings }, request, standaloneOf(options), out === undefined);
+      const files = filesOf({ blueprint, settings }, request, standaloneOf(options), out === undefined);
       if (out !== undefined) {
         const folder = resolve(context.cwd, out);
         await writeOut(folder, files, { force });
@@ -108,19 +108,23 @@ function standaloneOf(flags: StandaloneFlags): Standalone | undefined {
 }
 
 function filesOf(
-  { stack, edition, settings }: PlanRequest,
+  { blueprint, settings }: PlanRequest,
   request: VagrantfileRequest,
   standalone: Standalone | undefined,
   oneFile: boolean,
 ): OutFile[] {
   const { provider } = request;
-  ensureProviderSupports({ name: provider, capabilities: providerCapabilities[provider] }, stack, settings);
+  ensureProviderSupports(
+    { name: provider, capabilities: providerCapabilities[provider] },
+    blueprint,
+    settings,
+  );
   if (standalone === undefined)
     return oneFile ? [{ path: 'Vagrantfile', text: vagrantfile(request) }] : vagrantFolder(request);
   return standaloneFolder(request, {
-    plan: (secrets) => stack.plan(edition, settings, secrets),
-    secretNames: stack.secretNames,
-    targets: stack.faultTargets(edition, settings),
+    plan: (secrets) => blueprint.plan(settings, secrets),
+    secretNames: blueprint.secretNames,
+    targets: blueprint.faultTargets?.(settings),
     oneFile,
     ...standalone,
   });

@@ -14,6 +14,7 @@ import {
 } from '../../util/input/yaml.ts';
 import { currentSystems } from '../../machines/platforms/current-systems.ts';
 import { stacks, type ProviderOptions } from '../registry.ts';
+import { editionsOf } from '../../stack/editions.ts';
 import { isPath } from '../load/own-file.ts';
 import { TwinOptions } from '../../own-cluster/twin-options.ts';
 import { Acceptance } from '../../own-cluster/audit/accept.ts';
@@ -99,7 +100,7 @@ export function providerSettings(config: LabConfig): Omit<ProviderOptions, 'home
 }
 
 function parsedBoxes(boxes: Record<string, unknown>, lineOf: LineOf): Record<string, Box> {
-  const used = stacks.flatMap((stack) => stack.editions.map((edition) => stack.platform(edition)));
+  const used = stacks.flatMap((stack) => editionsOf(stack).map(({ blueprint }) => blueprint.platform()));
   const known = [...new Set([...used, ...currentSystems].map(({ name }) => name))];
   return Object.fromEntries(
     Object.entries(boxes).map(([name, value]) => {

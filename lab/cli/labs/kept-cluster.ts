@@ -22,11 +22,11 @@ export function hasRunningMachines({ home, name, provider }: LabSpec): Promise<b
  * @param brokenNodes nodes that may not respond, and so are not suggested for `lab ssh`
  */
 export function keptClusterHelp(
-  { name, stack, edition }: Pick<LabSpec, 'name' | 'stack' | 'edition'>,
+  { name, stack }: Pick<LabSpec, 'name' | 'stack'>,
   state = 'is still running, as the last run left it',
   brokenNodes: readonly string[] = [],
 ): string {
-  const server = serversOf(stack.topology(edition)).find(({ name: node }) => !brokenNodes.includes(node));
+  const server = serversOf(stack.topology()).find(({ name: node }) => !brokenNodes.includes(node));
   return `cluster ${name} ${state}:\n${columns([
     [`lab ssh ${server?.name ?? '<node>'} --name ${name}`, 'open a shell on a server'],
     [`lab logs --name ${name}`, 'show consoles and log files'],

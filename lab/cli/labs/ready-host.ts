@@ -46,11 +46,11 @@ export async function prepareHost(context: CliContext, spec: LabSpec, progress: 
 
 /** @throws HostError if the lab cannot run on this host, whatever is installed */
 function ensureSupported(spec: LabSpec): void {
-  const { provider, stack, edition, settings } = spec;
+  const { provider, stack, settings } = spec;
   if (provider.name !== 'virtualbox' && process.platform !== 'linux')
     throw new HostError(`provider ${provider.name} needs Linux`, 'use --provider virtualbox');
   ensureProviderSupports(provider, stack, settings);
-  const cards = Math.max(...stack.topology(edition, settings).nodes.map(({ nics }) => nics.length));
+  const cards = Math.max(...stack.topology(settings).nodes.map(({ nics }) => nics.length));
   if (provider.name === 'virtualbox' && cards > 7)
     throw new HostError(
       `${stack.name} needs ${cards} network cards in a machine, but VirtualBox has room for only 7 besides Vagrant's own`,
@@ -59,11 +59,6 @@ function ensureSupported(spec: LabSpec): void {
   if (provider.name !== 'qemu') ensureRunsOnArch(hostArch(), spec);
   else if (process.arch !== 'x64')
     throw new HostError(`provider qemu needs an x86-64 host, not ${process.arch}`, 'use --provider libvirt');
-  else if (stack.platform(edition).image === undefined)
-    throw new HostError(
-      `the ${edition} edition of ${stack.name} cannot run with qemu, which has no image of its operating system`,
-      `lab plan ${stack.name} --edition ${edition} prints its installation; lab up ${stack.name} runs the current edition`,
-    );
 }
 
 async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
@@ -75,7 +70,7 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
   const existingLab = (await listLabs(spec.home)).find((lab) => lab.description.name === spec.name);
   if (existingLab?.state === 'running' && missing.length === 0) return;
   const folders = { cache, labs: labsHome(context.cwd) };
-  const nodes = spec.stack.topology(spec.edition).nodes;
+  const nodes = spec.stack.topology().nodes;
   // An unchanged lab is restored on the image that it was built from, which may be an older one.
   const stored = existingLab?.description;
   const isUnchanged =
@@ -86,7 +81,7 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
     memoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
     imageIsBuilt: isUnchanged
       ? kernelOfCachedImage(cache) !== undefined
-      : await imageIsBuilt(cache, platformOf(spec.stack, spec.edition, spec.settings)),
+      : await imageIsBuilt(cache, platformOf(spec.stack, spec.settings)),
   };
   // Versions are checked only for a new lab, because an existing lab has already worked with the installed
   // programs.

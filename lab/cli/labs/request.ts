@@ -19,11 +19,12 @@ import {
   type LabDescription,
 } from '../../run/cluster/lab-folder.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
+import { blueprintOf, editions, ensureEditionRuns } from '../../stack/editions.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { allSettingsOf, isPerRun } from '../../stack/application-settings.ts';
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
-import type { Settings, Stack } from '../../stack.ts';
+import type { Blueprint, Settings } from '../../stack.ts';
 import { configFile, providerSettings, readConfig, askedProvider, type LabConfig } from './config.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import {
@@ -49,8 +50,12 @@ export interface ClusterOptions extends ApplicationOptions {
   set?: string[] | undefined;
 }
 
-export interface PlanRequest extends ChosenStack {
-  edition: Edition;
+export interface PlanRequest {
+  blueprint: Blueprint;
+  settings: Settings;
+}
+
+export interface ClusterRequest extends ChosenStack {
   settings: Settings;
 }
 
@@ -64,18 +69,24 @@ export interface RequestedLab {
   provider: ProviderChoice;
 }
 
-const editions: readonly Edition[] = ['period', 'current'];
-
 /**
- * Returns stack, edition and settings from the command line, the environment and lab.yaml, in this order of
- * precedence.
+ * Returns stack and settings from the command line, the environment and lab.yaml, in this order of precedence.
  * @throws UsageError for an invalid value or an unknown name
  */
-export async function planRequest(context: CliContext, asked: ClusterOptions): Promise<PlanRequest> {
+export async function clusterRequest(context: CliContext, asked: ClusterOptions): Promise<ClusterRequest> {
   const config = await readConfig(context.cwd);
   const chosen = await chosenStack(context, asked, config);
   if (chosen === undefined) throw noStack();
   return resolveRequest(chosen, asked, config);
+}
+
+/** Like `clusterRequest`, for the commands that only print a cluster, and so also take the period edition. */
+export async function planRequest(context: CliContext, asked: ClusterOptions): Promise<PlanRequest> {
+  const config = await readConfig(context.cwd);
+  const chosen = await chosenStack(context, asked, config);
+  if (chosen === undefined) throw noStack();
+  const blueprint = blueprintOf(chosen.stack, askedEdition(chosen, asked, config));
+  return { blueprint, settings: resolveSettings(blueprint, givenSettingsOf(chosen, asked, config)) };
 }
 
 /**
@@ -102,13 +113,11 @@ export async function labRequest(
     existing !== undefined &&
     isBuiltFrom(existing.description, chosen) &&
     requestsNoChange(asked, config, chosen);
-  const { edition, settings: clusterSettings } = keepsSettings
-    ? keptBy(existing.description, chosen, config)
-    : resolved;
+  const clusterSettings = keepsSettings ? keptBy(existing.description, chosen, config) : resolved.settings;
   const perRunSettings = Object.entries(resolved.settings).filter(([setting]) => isPerRun(setting));
   const settings = { ...clusterSettings, ...Object.fromEntries(perRunSettings) };
   return {
-    spec: { home, name, provider, maxStallSeconds, ...chosen, edition, settings },
+    spec: { home, name, provider, maxStallSeconds, ...chosen, settings },
     provider: choice,
     givenSettings: resolved.givenSettings,
     inherited: Object.entries(settings).flatMap(([name, value]) =>
@@ -118,13 +127,10 @@ export async function labRequest(
 }
 
 /** A lab of an older version is provisioned again, so its settings must be those that the stack has today. */
-function keptBy(
-  lab: LabDescription,
-  chosen: ChosenStack,
-  config: LabConfig,
-): Pick<LabSpec, 'edition' | 'settings'> {
-  if (!isFromOlderVersion(lab)) return lab;
-  return resolveRequest(chosen, { edition: lab.edition, recorded: lab.settings }, config);
+function keptBy(lab: LabDescription, chosen: ChosenStack, config: LabConfig): Settings {
+  ensureEditionRuns(chosen.stack, lab.edition);
+  if (!isFromOlderVersion(lab)) return lab.settings;
+  return resolveRequest(chosen, { edition: lab.edition, recorded: lab.settings }, config).settings;
 }
 
 /**
@@ -218,14 +224,14 @@ export async function existingLab(context: CliContext, options: GlobalOptions): 
 
 export async function specOf(lab: DescribedLab, context: CliContext): Promise<LabSpec> {
   const home = labsHome(context.cwd);
-  const { name, edition, settings } = lab.description;
+  const { name, settings } = lab.description;
   const provider = await openProvider(lab.description.provider, { home, boxFor: () => undefined });
-  return { home, name, provider, ...(await stackOfLab(lab, context)), edition, settings };
+  return { home, name, provider, ...(await stackOfLab(lab, context)), settings };
 }
 
 /** @throws UsageError if the lab has no such node */
-export function ensureNodeExists(spec: Pick<LabSpec, 'name' | 'stack' | 'edition'>, node: string): void {
-  const nodes = spec.stack.topology(spec.edition).nodes.map((each) => each.name);
+export function ensureNodeExists(spec: Pick<LabSpec, 'name' | 'stack'>, node: string): void {
+  const nodes = spec.stack.topology().nodes.map((each) => each.name);
   choiceOf(nodes, node, `${spec.name} has no node`);
 }
 
@@ -266,32 +272,39 @@ function appliesTo(config: LabConfig, { stack, ownStack }: ChosenStack): boolean
   return [undefined, stack.name, ownStack?.file, ownStack && basename(ownStack.file)].includes(config.stack);
 }
 
-function resolveRequest(chosen: ChosenStack, asked: ClusterOptions, config: LabConfig): PlanRequest & Given {
+function resolveRequest(
+  chosen: ChosenStack,
+  asked: ClusterOptions,
+  config: LabConfig,
+): ClusterRequest & Given {
+  ensureEditionRuns(chosen.stack, askedEdition(chosen, asked, config));
+  const givenSettings = givenSettingsOf(chosen, asked, config);
+  return { ...chosen, givenSettings, settings: resolveSettings(chosen.stack, givenSettings) };
+}
+
+function givenSettingsOf(
+  chosen: ChosenStack,
+  asked: ClusterOptions,
+  config: LabConfig,
+): Given['givenSettings'] {
   const { stack } = chosen;
   const stackConfig = appliesTo(config, chosen) ? config : undefined;
-  const edition = checkedEdition(stack, asked.edition ?? stackConfig?.edition ?? 'current');
   const configured =
     stackConfig && checkedSettings(stack, stackConfig.settings ?? {}, stackConfig.lineOf, ['settings']);
   const recorded = Object.entries(asked.recorded ?? {}).filter(([name]) =>
     allSettingsOf(stack).some((each) => each.name === name),
   );
-  const givenSettings = {
+  return {
     ...configured,
     ...Object.fromEntries(recorded),
     ...assignments(asked.set ?? []),
     ...clientAndLoadSettings(asked),
   };
-  return { ...chosen, edition, givenSettings, settings: resolveSettings(stack, edition, givenSettings) };
 }
 
-function checkedEdition(stack: Stack, text: string): Edition {
-  const edition = choiceOf(editions, text, 'unknown edition');
-  if (!stack.editions.includes(edition))
-    throw new UsageError(
-      `${stack.name} has no ${edition} edition`,
-      `choose from: ${stack.editions.join(', ')}`,
-    );
-  return edition;
+function askedEdition(chosen: ChosenStack, asked: ClusterOptions, config: LabConfig): Edition {
+  const configured = appliesTo(config, chosen) ? config.edition : undefined;
+  return choiceOf(editions, asked.edition ?? configured ?? 'current', 'unknown edition');
 }
 
 function noStack(): UsageError {

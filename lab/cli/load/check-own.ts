@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { Scenario, Stage } from '../../scenario.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { planRequest, type ClusterOptions } from '../labs/request.ts';
+import { clusterRequest, type ClusterOptions } from '../labs/request.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { scenarioNamed } from '../registry.ts';
 import { isPath, ownExports, invalidFile } from './own-file.ts';
@@ -27,14 +27,14 @@ export async function checkOwn(
   const accept = (given: string, kind: string, { name, title }: { name: string; title: string }): void => {
     valid.push({ given, kind, name, title });
   };
-  let cluster = stack === undefined ? undefined : await planRequest(context, options);
+  let cluster = stack === undefined ? undefined : await clusterRequest(context, options);
   if (cluster !== undefined) accept(stack ?? '', 'stack', cluster.stack);
   const scenarios: Scenario[] = [];
   for (const given of namesOrPaths) {
     const file = resolve(context.cwd, given);
     const exported = isPath(given) ? await ownExports(file) : {};
     if ('stack' in exported && !('scenario' in exported)) {
-      const request = await planRequest(context, { ...options, stack: given });
+      const request = await clusterRequest(context, { ...options, stack: given });
       cluster ??= request;
       accept(given, 'stack', request.stack);
       continue;
@@ -46,7 +46,7 @@ export async function checkOwn(
     accept(given, 'scenario', scenario);
   }
   // Settings can only be checked against a stack, so this asks for one if lab.yaml names none.
-  if (cluster === undefined && hasSettings(options)) cluster = await planRequest(context, options);
+  if (cluster === undefined && hasSettings(options)) cluster = await clusterRequest(context, options);
   if (cluster !== undefined) for (const scenario of scenarios) ensureSuited(scenario, cluster);
   const lines = valid.map(({ given, kind, name, title }) => `${given}: ${kind} ${name} is valid (${title})`);
   printResult(context, options, valid, lines.join('\n'));

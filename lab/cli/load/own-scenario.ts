@@ -85,18 +85,18 @@ export async function loadScenario(file: string, exported?: OwnExports): Promise
   return scenario;
 }
 
-type Cluster = Pick<LabSpec, 'stack' | 'edition' | 'settings'>;
+type Cluster = Pick<LabSpec, 'stack' | 'settings'>;
 
 /** @throws UsageError if the scenario does not apply to the cluster; the hint lists suitable stacks */
-export function ensureSuited(scenario: Scenario, { stack, edition, settings }: Cluster): void {
+export function ensureSuited(scenario: Scenario, { stack, settings }: Cluster): void {
   const noLoad = whyNoLoad(stack, settings);
   if (noLoad !== undefined)
     throw new UsageError(`--load does not apply to ${stack.name}: ${noLoad}`, 'use --client instead');
-  const reason = scenario.unsuited?.({ stack, edition, settings });
+  const reason = scenario.unsuited?.({ stack, settings });
   if (reason === undefined) return;
   const suited = stacks.filter((other) => {
-    const defaults = resolveSettings(other, 'current', {});
-    return scenario.unsuited?.({ stack: other, edition: 'current', settings: defaults }) === undefined;
+    const defaults = resolveSettings(other, {});
+    return scenario.unsuited?.({ stack: other, settings: defaults }) === undefined;
   });
   throw new UsageError(
     `${scenario.name} does not apply to ${stack.name}: ${reason}`,

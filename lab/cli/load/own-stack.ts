@@ -2,13 +2,14 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { serversOf, Topology } from '../../machines/topology.ts';
-import type { Edition, Plan } from '../../stack/plans/plan.ts';
+import type { Plan } from '../../stack/plans/plan.ts';
 import type { OwnStack } from '../../run/cluster/lab-folder.ts';
-import type { Setting, Stack } from '../../stack.ts';
+import type { Blueprint, Setting, Stack } from '../../stack.ts';
+import { editionsOf } from '../../stack/editions.ts';
 import { rememberStackFile, resolveSettings } from '../../stack/settings.ts';
 import { LabError, messageOf } from '../../util/errors.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
-import { schemaProblems, oneOf, strictShape } from '../../util/input/strict-schema.ts';
+import { schemaProblems, strictShape } from '../../util/input/strict-schema.ts';
 import { stackNamed, stacks } from '../registry.ts';
 import { checkedExport, isPath, ownExports, invalidFile, type OwnExports } from './own-file.ts';
 import { placeOf } from './own-module.ts';
@@ -24,27 +25,20 @@ export interface ChosenStack {
 const nonEmptyText = z.string().min(1, 'must not be empty');
 const method = z.custom((value) => typeof value === 'function', 'expected a function');
 const value = z.union([z.string(), z.number(), z.boolean()]);
-const edition = oneOf(['current', 'period']);
 
 /** Validates a stack from a user's file, which was not type-checked. Unknown keys are rejected as typos. */
 const StackShape = strictShape({
   // The rule for lab names applies, because a lab is named after its stack by default.
   name: z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/, 'up to 31 lower-case letters, digits and hyphens'),
   title: nonEmptyText,
-  article: strictShape({
-    title: nonEmptyText,
-    author: nonEmptyText,
-    date: nonEmptyText,
-    language: nonEmptyText,
-  }).optional(),
-  editions: z.array(edition).min(1, 'must not be empty'),
+  period: z.looseObject({}).optional(),
   settings: z.array(
     strictShape({
       name: nonEmptyText,
       description: nonEmptyText,
       unit: z.string().optional(),
       isOptional: z.boolean().optional(),
-      defaults: strictShape({ current: value, period: value }),
+      defaults: strictShape({ current: value, period: value.optional() }),
       schema: z.custom<Setting['schema']>(
         (schema) => typeof (schema as Partial<z.ZodType> | undefined)?.safeParse === 'function',
         'expected a zod schema, e.g. z.coerce.number()',
@@ -57,7 +51,6 @@ const StackShape = strictShape({
   topology: method,
   platform: method,
   plan: method,
-  errata: z.array(z.looseObject({})),
   secretNames: z.array(nonEmptyText),
   live: strictShape({ accepts: method, steps: method }).optional(),
   // Returns the networks, daemons and disks that faults can act on.
@@ -110,35 +103,31 @@ export async function stackAt(path: string, context: CliContext): Promise<Stack>
 }
 
 /**
- * Loads the `stack` that a file exports, and tests it by generating the plan of each edition with the default
- * settings.
+ * Loads the `stack` that a file exports, and tests it by generating its plan with the default settings.
  * @throws UsageError if there is no such file, it cannot be loaded, or the stack is incomplete or contradicts
  *   itself
  */
 export async function loadStack(file: string, exported?: OwnExports): Promise<Stack> {
   const stack = checkedExport(file, 'stack', exported ?? (await ownExports(file)), StackShape) as Stack;
   rememberStackFile(stack.name, file);
-  for (const each of stack.editions) {
-    const problems = problemsOf(stack, each);
-    if (problems.length > 0)
-      throw invalidFile(file, `the ${each} edition of ${stack.name} is not valid`, problems);
-  }
+  const problems = problemsOf(stack);
+  if (problems.length > 0) throw invalidFile(file, `the stack ${stack.name} is not valid`, problems);
   return stack;
 }
 
-/** Returns the contradictions in an edition of a stack. */
-function problemsOf(stack: Stack, edition: Edition): string[] {
+/** Returns the contradictions in a stack. */
+function problemsOf(stack: Stack): string[] {
   let currentCall = 'settings';
   try {
-    const defaults = Object.fromEntries(stack.settings.map((each) => [each.name, each.defaults[edition]]));
-    const settings = resolveSettings(stack, edition, defaults);
+    const defaults = Object.fromEntries(stack.settings.map((each) => [each.name, each.defaults.current]));
+    const settings = resolveSettings(stack, defaults);
     currentCall = 'topology()';
-    const topology = Topology.safeParse(stack.topology(edition, settings));
+    const topology = Topology.safeParse(stack.topology(settings));
     if (!topology.success) return schemaProblems(topology.error).map((each) => `topology(): ${each}`);
     currentCall = 'plan()';
-    const plan = defaultPlan(stack, edition);
+    const plan = defaultPlan(stack);
     currentCall = 'preferredActive()';
-    const preferred = stack.preferredActive(edition);
+    const preferred = stack.preferredActive();
     const servers = serversOf(topology.data).map(({ name }) => name);
     const nodes = topology.data.nodes.map(({ name }) => name);
     const problems: string[] = [];
@@ -155,19 +144,19 @@ function problemsOf(stack: Stack, edition: Edition): string[] {
   }
 }
 
-function defaultPlan(stack: Stack, edition: Edition): Plan {
+function defaultPlan(stack: Blueprint): Plan {
   const secrets = Object.fromEntries(stack.secretNames.map((name) => [name, `<${name}>`]));
   // Skip validation: a twin's defaults come from the user's files and may conflict, and the user can still
   // correct them with --set.
-  return stack.plan(edition, resolveSettings({ ...stack, validate: () => [] }, edition, {}), secrets);
+  return stack.plan(resolveSettings({ ...stack, validate: () => [] }, {}), secrets);
 }
 
 /** Returns a hash that changes with the stack's plans and machines for its default settings. */
 function planHash(stack: Stack): string {
-  const clusters = stack.editions.map((edition) => [
-    defaultPlan(stack, edition),
-    stack.topology(edition),
-    ...(stack.twin === undefined ? [] : [stack.platform(edition)]),
+  const clusters = editionsOf(stack).map(({ blueprint }) => [
+    defaultPlan(blueprint),
+    blueprint.topology(),
+    ...(blueprint.twin === undefined ? [] : [blueprint.platform()]),
   ]);
   return shortHash(JSON.stringify(clusters), 64);
 }

@@ -9,15 +9,9 @@ import { scenarios, stacks } from '../registry.ts';
  * Returns the known failure of a cell, provided that it runs a built-in scenario on a built-in stack with its
  * default settings.
  */
-export function builtInFailureOf({
-  cell,
-  stack,
-  scenario,
-  settings,
-}: PlannedCell): BuiltInFailure | undefined {
+export function builtInFailureOf({ stack, scenario, settings }: PlannedCell): BuiltInFailure | undefined {
   // Compare the objects, because a name does not prove that they are built in.
   if (!stacks.includes(stack) || !scenarios.includes(scenario)) return undefined;
-  if (cell.edition !== 'current') return undefined;
-  if (!sameSettings(settings, resolveSettings(stack, 'current', {}))) return undefined;
+  if (!sameSettings(settings, resolveSettings(stack, {}))) return undefined;
   return knownFailures[stack.name]?.[scenario.name];
 }

@@ -43,7 +43,7 @@ export async function defaultStackOf(
  * @param namedIn `--stacks`, or the night's file; undefined if neither names stacks
  */
 export function stacksLine(
-  cells: readonly Pick<NightCell, 'stack' | 'edition' | 'label'>[],
+  cells: readonly Pick<NightCell, 'stack' | 'label'>[],
   namedIn: string | undefined,
   config: LabConfig,
   used: DefaultStack | undefined,

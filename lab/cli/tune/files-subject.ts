@@ -84,7 +84,7 @@ async function patchedVariant(
   const given = Object.entries({ ...givenSettings, ...changed }).filter(
     ([name]) => !(name in changed) || chosen.stack.settings.some((each) => each.name === name),
   );
-  const settings = resolveSettings(chosen.stack, spec.edition, {
+  const settings = resolveSettings(chosen.stack, {
     ...Object.fromEntries(given),
     ...assignments(instructions.set),
   });

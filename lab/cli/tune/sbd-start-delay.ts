@@ -28,10 +28,10 @@ export function shortStartDelay({ configurations }: OwnCluster, cluster: Cluster
   return undefined;
 }
 
-function secondsUntilFenced({ stack, edition, settings }: Cluster): number {
-  const fenceLevels = stack.faultTargets(edition, settings)?.fenceLevels;
+function secondsUntilFenced({ stack, settings }: Cluster): number {
+  const { fenceLevels } = stack.faultTargets(settings);
   // Pacemaker may have to try every level.
-  const waitsMs = serversOf(stack.topology(edition, settings)).map(({ name }) =>
+  const waitsMs = serversOf(stack.topology(settings)).map(({ name }) =>
     (fenceLevels?.(name) ?? []).reduce((sum, { waitMs }) => sum + waitMs, 0),
   );
   return Math.ceil((stack.manager(settings).detectionMs + Math.max(...waitsMs)) / 1000);

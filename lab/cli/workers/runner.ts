@@ -71,12 +71,12 @@ async function possibleJobs(
   { jobs, keep, keepFailed }: JobOptions,
   spec: LabSpec,
 ): Promise<Jobs> {
-  const { home: labsFolder, name, provider, stack, edition, settings } = spec;
+  const { home: labsFolder, name, provider, stack, settings } = spec;
   if (keep === true || keepFailed === true)
     return reducedJobs(jobs ?? 1, 1, `--keep${keep === true ? '' : '-failed'} needs all runs on one cluster`);
   if (provider.copyOptions === undefined)
     return reducedJobs(jobs ?? 1, 1, `provider ${provider.name} cannot copy a cluster`);
-  const topology = stack.topology(edition, settings);
+  const topology = stack.topology(settings);
   const { expectedAccelerator } = await import('../../providers/qemu/choose-accelerator.ts');
   const providerOptions = { ...provider.copyOptions, home: labsFolder };
   const accelerator = await expectedAccelerator(providerOptions, { name, topology });

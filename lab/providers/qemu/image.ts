@@ -124,7 +124,7 @@ async function build(
   if (image === undefined)
     throw new HostError(
       `there is no system image of ${platform.title}`,
-      'use --edition current, or a Vagrant provider with your own box',
+      'use a Vagrant provider with your own box',
     );
   const loginKey = generateKeyPair('lab image');
   const hostKey = generateKeyPair('lab image host');

@@ -50,7 +50,7 @@ export function sourceBox(
   const title = ({ name, version = '' }: Box): string => `${name} ${version}`.trim();
   if (configured !== undefined) {
     const isBuiltByLab = configured.name.startsWith('lab/');
-    const hasPackageList = platform.image !== undefined; // The period editions have none.
+    const hasPackageList = platform.image !== undefined;
     const needsNoPreparation =
       !isTwin(platform) && (!hasPackageList || isBuiltByLab || configured.prepare === false);
     return {
@@ -67,7 +67,7 @@ export function sourceBox(
   if (box === undefined)
     throw new HostError(
       `there is no public box of ${platform.title}, and no system image: ${obstacle}`,
-      `use --edition current, or name your own box under boxes.${platform.name} in lab.yaml`,
+      `name your own box under boxes.${platform.name} in lab.yaml`,
     );
   const use = platform.image === undefined ? 'as it is' : 'prepared';
   const origin = baseBox(parent) === undefined ? 'public' : "from Debian's cloud image";

@@ -12,7 +12,7 @@ export const maxShards = 100;
 const FolderName = z.string().regex(/^[a-z0-9][\w.-]*$/i, 'not the name of a folder');
 
 /**
- * One scenario on one stack, edition and set of settings, which a night runs repeatedly. Runs with the same
+ * One scenario on one stack with one set of settings, which a night runs repeatedly. Runs with the same
  * key are compared from night to night. The key excludes the settings, so that the effect of a changed
  * setting is noticed.
  */
@@ -81,21 +81,14 @@ export const Night = z.strictObject({
 });
 export type Night = z.infer<typeof Night>;
 
-/**
- * `heartbeat-sarge/hard-halt`; `heartbeat-sarge@period+serial/hard-halt` with an edition other than current
- * and a label.
- */
-export function cellKey(cell: Pick<NightCell, 'stack' | 'edition' | 'label' | 'scenario'>): string {
+/** `heartbeat-sarge/hard-halt`; with a label, `heartbeat-sarge+serial/hard-halt`. */
+export function cellKey(cell: Pick<NightCell, 'stack' | 'label' | 'scenario'>): string {
   return `${variantNameOf(cell)}/${cell.scenario}`;
 }
 
-/** The key of a cell without its scenario, e.g. `heartbeat-sarge@period+slow`. */
-export function variantNameOf({
-  stack,
-  edition,
-  label,
-}: Pick<NightCell, 'stack' | 'edition' | 'label'>): string {
-  return `${stack}${edition === 'current' ? '' : `@${edition}`}${label === null ? '' : `+${label}`}`;
+/** The key of a cell without its scenario, e.g. `heartbeat-sarge+slow`. */
+export function variantNameOf({ stack, label }: Pick<NightCell, 'stack' | 'label'>): string {
+  return `${stack}${label === null ? '' : `+${label}`}`;
 }
 
 /**
@@ -105,12 +98,12 @@ export function variantNameOf({
  */
 export function isRunOf(
   run: Pick<RunSummary, 'stack' | 'edition' | 'scenario' | 'settings'>,
-  cell: Pick<NightCell, 'stack' | 'edition' | 'scenario'>,
+  cell: Pick<NightCell, 'stack' | 'scenario'>,
   settings?: RunSummary['settings'],
 ): boolean {
   return (
     run.stack === cell.stack &&
-    run.edition === cell.edition &&
+    run.edition === 'current' &&
     run.scenario === cell.scenario &&
     (settings === undefined || sameSettings(run.settings, settings))
   );

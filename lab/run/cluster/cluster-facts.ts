@@ -50,8 +50,8 @@ function longestDetectionMs({ stack, settings }: LabSpec, topology: Topology): n
   return seconds.length === 0 ? null : 1000 * sum(seconds);
 }
 
-function servicesOf({ stack, settings, edition }: LabSpec, topology: Topology): ServiceFacts[] {
-  const { address, furtherAddresses = [], tcpPort } = stack.service(edition);
+function servicesOf({ stack, settings }: LabSpec, topology: Topology): ServiceFacts[] {
+  const { address, furtherAddresses = [], tcpPort } = stack.service();
   const services = stack.services(settings);
   if (services.length === 1) {
     const clients = clientsOf(topology).map(({ name }) => name);
@@ -67,8 +67,8 @@ function servicesOf({ stack, settings, edition }: LabSpec, topology: Topology): 
   }));
 }
 
-function clientAddressesOf({ stack, edition }: LabSpec, topology: Topology): Record<string, string> {
-  const { network } = stack.service(edition);
+function clientAddressesOf({ stack }: LabSpec, topology: Topology): Record<string, string> {
+  const { network } = stack.service();
   return Object.fromEntries(
     clientsOf(topology).flatMap(({ name, nics }) => {
       const nic = nics.find((each) => each.network === network) ?? nics[0];

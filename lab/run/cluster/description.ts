@@ -10,8 +10,8 @@ import type { LabSpec } from './spec.ts';
 export function labRequestOf(spec: LabSpec): LabRequest {
   return {
     name: spec.name,
-    topology: spec.stack.topology(spec.edition, spec.settings),
-    platform: platformOf(spec.stack, spec.edition, spec.settings),
+    topology: spec.stack.topology(spec.settings),
+    platform: platformOf(spec.stack, spec.settings),
     isTemporary: spec.isTemporary,
   };
 }
@@ -23,7 +23,7 @@ export function descriptionOf(spec: LabSpec, snapshot: string | null): LabDescri
     stack: spec.stack.name,
     ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
     builtFrom: buildHash(spec),
-    edition: spec.edition,
+    edition: 'current',
     provider: spec.provider.name,
     settings: buildSettingsOf(spec.settings),
     createdAt: new Date().toISOString(),
@@ -38,7 +38,7 @@ export function descriptionOf(spec: LabSpec, snapshot: string | null): LabDescri
 export function buildHash(spec: LabSpec): string {
   const { topology, platform } = labRequestOf(spec);
   const secrets = Object.fromEntries(spec.stack.secretNames.map((name) => [name, name]));
-  const { sections } = spec.stack.plan(spec.edition, frozenSettingsOf(spec), secrets);
+  const { sections } = spec.stack.plan(frozenSettingsOf(spec), secrets);
   const steps = sections.flatMap(({ steps }) => steps.map((step) => ({ ...step, title: '', why: '' })));
   return shortHash(JSON.stringify([steps, topology, platform]), 64);
 }
@@ -49,7 +49,6 @@ export function sameLab(stored: LabDescription, spec: LabSpec): boolean {
   return (
     stored.stack === spec.stack.name &&
     stored.ownStack?.plan === spec.ownStack?.plan && // `plan` is a hash.
-    stored.edition === spec.edition &&
     stored.provider === spec.provider.name &&
     'builtFrom' in stored &&
     stored.builtFrom === buildHash(spec) &&

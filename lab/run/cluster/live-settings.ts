@@ -6,21 +6,21 @@ import { namedValues } from '../../util/text/counted.ts';
 import { applyPlan } from './apply-plan.ts';
 import type { LabSpec } from './spec.ts';
 
-type Cluster = Pick<LabSpec, 'stack' | 'edition' | 'settings' | 'provider'>;
+type Cluster = Pick<LabSpec, 'stack' | 'settings' | 'provider'>;
 
 /**
  * Returns the settings with which the cluster is built and frozen. Those that a running cluster can take over
  * keep their defaults, so that one frozen cluster serves for all their values. A run therefore does not depend
  * on which runs came before it.
  */
-export function frozenSettingsOf({ stack, edition, provider, ...cluster }: Cluster): Settings {
+export function frozenSettingsOf({ stack, provider, ...cluster }: Cluster): Settings {
   const settings = buildSettingsOf(cluster.settings);
   if (stack.live === undefined || !provider.capabilities.has('snapshot')) return settings;
   const declared = new Map(stack.settings.map((each) => [each.name, each]));
   const frozen = Object.entries(settings).flatMap(([name, value]) => {
     const setting = declared.get(name);
     if (setting === undefined || stack.live?.accepts(name) !== true) return [[name, value] as const];
-    const original = setting.defaults[edition];
+    const original = setting.defaults.current;
     return setting.isOptional === true && original === '' ? [] : [[name, original] as const];
   });
   const candidate = Object.fromEntries(frozen);

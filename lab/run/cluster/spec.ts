@@ -1,4 +1,3 @@
-import type { Edition } from '../../stack/plans/plan.ts';
 import type { Lab, Provider } from '../../provider.ts';
 import type { OwnStack } from './lab-folder.ts';
 import type { Health, Settings, Stack } from '../../stack.ts';
@@ -11,7 +10,6 @@ export interface LabSpec {
   stack: Stack;
   /** Set only for a user's own stack. */
   ownStack?: OwnStack;
-  edition: Edition;
   settings: Settings;
   provider: Provider;
   /** The longest stall that passes. If unset, the stack calculates a limit from its settings. */

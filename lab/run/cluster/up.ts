@@ -3,7 +3,7 @@ import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { fenceAgentPath } from '../../machines/fabric/fencing.ts';
 import type { Plan } from '../../stack/plans/plan.ts';
 import { hostClock, labClock } from '../../util/time/lab-clock.ts';
-import { HostError, LabError, InfrastructureError, messageOf } from '../../util/errors.ts';
+import { LabError, InfrastructureError, messageOf } from '../../util/errors.ts';
 import {
   failedLogsDirectory,
   isDirty,
@@ -162,7 +162,6 @@ async function makeReady(startup: Startup, lab: Lab): Promise<HealthyLab> {
 
 async function provision(startup: Startup, directory: string): Promise<HealthyLab> {
   const { spec, progress, signal } = startup;
-  ensureHasImage(spec);
   await spec.provider.destroy(spec.name, { purge: false });
   // Until lab.json is removed, a failure leaves the old lab stopped, with its snapshot.
   if ((await readLabJson(directory)) !== undefined)
@@ -173,8 +172,7 @@ async function provision(startup: Startup, directory: string): Promise<HealthyLa
   let opened: Lab | undefined;
   let watch: StartWatch | undefined;
   try {
-    const planOf = (): Plan =>
-      spec.stack.plan(spec.edition, spec.settings, secretsOf(spec.stack.secretNames));
+    const planOf = (): Plan => spec.stack.plan(spec.settings, secretsOf(spec.stack.secretNames));
     const fences = planOf().sections.some(({ steps }) =>
       steps.some((step) => step.kind === 'file' && step.path === fenceAgentPath),
     );
@@ -217,15 +215,6 @@ async function provision(startup: Startup, directory: string): Promise<HealthyLa
     if (!isKept) await removeUnfinished(startup);
     throw failure ?? error;
   }
-}
-
-function ensureHasImage({ stack, edition, provider }: LabSpec): void {
-  if (provider.name !== 'qemu') return;
-  if (stack.editions.includes(edition) && stack.platform(edition).image !== undefined) return;
-  throw new HostError(
-    `the ${edition} edition of ${stack.name} cannot run with qemu, which has no image of its operating system`,
-    `lab plan ${stack.name} --edition ${edition} prints its installation; lab up ${stack.name} runs the current edition`,
-  );
 }
 
 /** Returns true if the user has asked to keep the machines after this kind of failure. */

@@ -65,7 +65,7 @@ interface SessionResult extends Pick<RunRecord, 'load' | 'locks' | 'applications
 
 export async function openSession(parts: SessionParts): Promise<Session> {
   const { spec, lab, journal, clients = { startWriter, startLockWatch }, captureFolder } = parts;
-  const { stack, settings, edition } = spec;
+  const { stack, settings } = spec;
   const readHostFacts = hostFacts(lab);
   const noteCrashes = await watchConsoles(lab, journal);
   const writers: RunningWriter[] = [];
@@ -79,7 +79,7 @@ export async function openSession(parts: SessionParts): Promise<Session> {
     start: async (signal) => {
       const workload = mainWorkload(stack, settings);
       const { runStartMs } = journal;
-      observers = await startObservers(lab, spec, stack.service(edition), journal);
+      observers = await startObservers(lab, spec, stack.service(), journal);
       // Skip the watchdogs in virtual time, where a busy host cannot affect the machines.
       if (lab.accelerator !== 'virtual') watchdogs = await startWatchdogs(lab, journal);
       lock = await clients.startLockWatch?.(lab, workload, { runStartMs, signal });

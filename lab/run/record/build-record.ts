@@ -141,7 +141,7 @@ export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | 
     schema: recordSchema,
     id: runId(startedAt, spec, scenario),
     stack: spec.stack.name,
-    edition: spec.edition,
+    edition: 'current',
     provider: spec.provider.name,
     accelerator: 'none',
     lab: null,
@@ -179,8 +179,8 @@ export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | 
 }
 
 /** Returns the settings that differ from their defaults, as arguments of `--set`. */
-function changedSettings({ stack, edition, settings }: LabSpec): string[] {
-  const defaults = new Map(stack.settings.map(({ name, defaults }) => [name, defaults[edition]]));
+function changedSettings({ stack, settings }: LabSpec): string[] {
+  const defaults = new Map(stack.settings.map(({ name, defaults }) => [name, defaults.current]));
   return Object.entries(settings)
     .filter(([name, value]) => value !== defaults.get(name))
     .map(([name, value]) => `${name}=${String(value)}`);

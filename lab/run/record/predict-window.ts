@@ -11,10 +11,7 @@ import { mainWorkload } from '../../stack/lookups.ts';
 export interface PredictedRun {
   stack: Stack;
   settings: Settings;
-  record: Pick<
-    RunRecord,
-    'stack' | 'edition' | 'provider' | 'accelerator' | 'scenario' | 'title' | 'host' | 'faults'
-  >;
+  record: Pick<RunRecord, 'stack' | 'provider' | 'accelerator' | 'scenario' | 'title' | 'host' | 'faults'>;
 }
 
 /** Predicts the stall of a window from the settings and from earlier runs. */
@@ -77,7 +74,7 @@ export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings)
 
 function isOfTheSameKind(other: RunRecord, record: PredictedRun['record']): boolean {
   const kind = (each: PredictedRun['record']): string =>
-    JSON.stringify([each.stack, each.edition, each.provider, hostClassOf(each), each.scenario, each.title]);
+    JSON.stringify([each.stack, each.provider, hostClassOf(each), each.scenario, each.title]);
   return other.broken === null && other.verdict !== 'unknown' && kind(other) === kind(record);
 }
 

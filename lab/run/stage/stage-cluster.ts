@@ -1,7 +1,6 @@
 import { linkOf, nodeNamed, type Topology } from '../../machines/topology.ts';
 import { isRedundant } from '../../results/state/cluster-state.ts';
 import type { Stage } from '../../scenario.ts';
-import { faultTargetsOf } from '../../stack/lookups.ts';
 import { NotRecoveredError, UsageError } from '../../util/errors.ts';
 import type { PollResult } from '../../util/time/wait.ts';
 import { waitForCluster } from './cluster-waits.ts';
@@ -20,12 +19,12 @@ interface StageClusterParts extends ActiveParts {
 
 export function stageCluster(parts: StageClusterParts): StageCluster {
   const { spec, lab, waiting, log } = parts;
-  const { stack, edition, settings } = spec;
+  const { stack, settings } = spec;
   const timeouts = stack.timeouts(settings);
   return {
     ...stageActive(parts),
     ...stageCommands(lab, timeouts, log, waiting),
-    faultTargets: () => faultTargetsOf(stack, edition, settings),
+    faultTargets: () => stack.faultTargets(settings),
     nicsOf: (node, network) => nicsOf(lab.topology, node, network),
     redundant: ({ timeoutMs = timeouts.redundancyMs } = {}) => untilRedundant(parts, timeoutMs),
   };

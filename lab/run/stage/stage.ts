@@ -69,7 +69,7 @@ export function openStage(parts: StageParts): OpenStage {
   const result: StageResult = {
     windows,
     faults: results,
-    expectedActive: stack.preferredActive(spec.edition),
+    expectedActive: stack.preferredActive(),
   };
   const expectActive = (node: string): void => {
     result.expectedActive = node;

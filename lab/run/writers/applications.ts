@@ -174,7 +174,7 @@ function commandsToRun(lab: Lab, stack: Stack, settings: Settings): RepeatedComm
   const keepOutput = outputHider(commandSettings.map((name) => String(settings[name] ?? '')));
   return clientsOf(lab.topology).flatMap(({ name: client }) => {
     const { address, workload } = serviceOfClient(stack, settings, client);
-    const { tcpPort } = stack.service('current');
+    const { tcpPort } = stack.service();
     const environment = {
       LAB_CLIENT: client,
       LAB_ADDRESS: address,

@@ -1,11 +1,5 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import {
-  allEditions,
-  mebibytesBetween,
-  millisecondsBetween,
-  onOffSetting,
-  oneOf,
-} from '../guest/setting-values.ts';
+import { mebibytesBetween, millisecondsBetween, onOffSetting, oneOf } from '../guest/setting-values.ts';
 
 /**
  * Settings that all clusters with DRBD share. A `note` parameter is appended to the setting's description.
@@ -21,7 +15,7 @@ export const protocolSetting: Setting = {
   name: 'drbd.protocol',
   description:
     'When a write is complete. A: on the local disk. B: also in the memory of the other server. C: also on its disk.',
-  defaults: allEditions('C'),
+  defaults: { current: 'C' },
   schema: oneOf('A', 'B', 'C'),
 };
 
@@ -41,7 +35,7 @@ export function resyncRateSetting(mibPerSecond: number): Setting {
     name: 'drbd.resyncRate',
     description: 'Bandwidth of a resync, e.g. 10M.',
     unit: 'MiB/s',
-    defaults: allEditions(mibPerSecond),
+    defaults: { current: mibPerSecond },
     schema: mebibytesBetween(1, 4096),
   };
 }
@@ -61,7 +55,7 @@ export const writeIntervalSetting: Setting = {
   name: 'probe.intervalMs',
   description: 'Time between two writes of each client during a scenario.',
   unit: 'ms',
-  defaults: allEditions(100),
+  defaults: { current: 100 },
   schema: millisecondsBetween(10, 60_000),
 };
 

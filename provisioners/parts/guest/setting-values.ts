@@ -67,7 +67,7 @@ export const flag = schemaOf('on or off', (value) => {
 });
 
 export function onOffSetting(name: string, description: string, isOn = false): Setting {
-  return { name, description, defaults: allEditions(isOn), schema: flag };
+  return { name, description, defaults: { current: isOn }, schema: flag };
 }
 
 /** Accepts comma-separated options without characters that are special to a shell or fstab(5). */

@@ -2,14 +2,14 @@ import { currentSystems } from '../../../lab/machines/platforms/current-systems.
 import type { Platform } from '../../../lab/machines/platforms/platform.ts';
 import { impliedSettings } from '../../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import { allEditions, oneOf } from './setting-values.ts';
+import { oneOf } from './setting-values.ts';
 
 const defaultSystem = String(impliedSettings['system']);
 
 export const systemSetting: Setting = {
   name: 'system',
   description: 'Operating system of the machines. The period edition always uses the one from the article.',
-  defaults: allEditions(defaultSystem),
+  defaults: { current: defaultSystem },
   schema: oneOf(...currentSystems.map(({ name }) => name)),
 };
 

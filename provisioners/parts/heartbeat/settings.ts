@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { allEditions, onOffSetting, secondsBetween } from '../guest/setting-values.ts';
+import { onOffSetting, secondsBetween } from '../guest/setting-values.ts';
 import { serialLineProblems, defaultBaud } from './heartbeat-media.ts';
 import { safeguardProblems } from './safeguards.ts';
 
@@ -27,7 +27,7 @@ type Time = keyof typeof times;
 export function timeSettings(defaults: Partial<Record<Time, number>>, note = ''): Setting[] {
   return Object.entries(defaults).map(([name, seconds]) => {
     const { description, schema } = times[name as Time];
-    return { name, description: description + note, unit: 's', defaults: allEditions(seconds), schema };
+    return { name, description: description + note, unit: 's', defaults: { current: seconds }, schema };
   });
 }
 

@@ -4,7 +4,7 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientKernelLog } from '../cluster/clients.ts';
 import { followLogs } from '../guest/logging.ts';
-import { allEditions, wholeSeconds } from '../guest/setting-values.ts';
+import { wholeSeconds } from '../guest/setting-values.ts';
 import { parseInitiatorLine } from '../../../lab/software/iscsi/log.ts';
 import type { StoredAdvice } from '../../../lab/results/advice.ts';
 
@@ -38,7 +38,7 @@ function time(name: keyof InitiatorTimes, meaning: string, seconds: number, min:
   return {
     name: `iscsi.${name}`,
     description: `${meaning} The default is the same as in open-iscsi.`,
-    ...wholeSeconds(allEditions(seconds), { min, max }),
+    ...wholeSeconds({ current: seconds }, { min, max }),
   };
 }
 

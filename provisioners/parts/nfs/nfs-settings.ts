@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { allEditions, oneOf, optionWords, wholeSeconds } from '../guest/setting-values.ts';
+import { oneOf, optionWords, wholeSeconds } from '../guest/setting-values.ts';
 
 const timeDescriptions = {
   'nfs.leaseTime': 'How long the server keeps the state of a silent NFSv4 client.',
@@ -17,7 +17,7 @@ export const nfsTimeSettings = (note = ''): Setting[] =>
   Object.entries(timeDescriptions).map(([name, description]) => ({
     name,
     description: `${description} The default is the same as in the kernel${note}.`,
-    ...wholeSeconds(allEditions(90), { min: 10, max: 3600 }),
+    ...wholeSeconds({ current: 90 }, { min: 10, max: 3600 }),
   }));
 
 export function nfsTimerProblems(values: Settings): string[] {
@@ -47,5 +47,5 @@ export function mountOptionsSetting(description: string, current: string, period
 }
 
 export function nfsVersionSetting(description: string): Setting {
-  return { name: 'nfs.version', description, defaults: allEditions('3'), schema: oneOf('3', '4.1', '4.2') };
+  return { name: 'nfs.version', description, defaults: { current: '3' }, schema: oneOf('3', '4.1', '4.2') };
 }

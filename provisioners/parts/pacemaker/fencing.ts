@@ -5,7 +5,7 @@ import { textSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { element, type Element } from '../../../lab/util/xml/element.ts';
 import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
-import { allEditions, wholeSeconds } from '../guest/setting-values.ts';
+import { wholeSeconds } from '../guest/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
 import { primitive, timeouts } from './pacemaker-cib.ts';
 
@@ -75,6 +75,6 @@ export function fencingDelaySetting(seconds: number): Setting {
     description:
       'How long the standby waits before it fences the active server. In a partition, this lets the active server win ' +
       'the fence race. The failover after a crash of the active server takes this much longer.',
-    ...wholeSeconds(allEditions(seconds), { min: 0, max: 60 }),
+    ...wholeSeconds({ current: seconds }, { min: 0, max: 60 }),
   };
 }

@@ -3,7 +3,7 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { common, first, second, servers } from '../cluster/machines.ts';
-import { allEditions, millisecondsBetween } from '../guest/setting-values.ts';
+import { millisecondsBetween } from '../guest/setting-values.ts';
 import { file, run, wait, enableAndStart } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
 import { nfsMountOptions } from '../nfs/nfs-client.ts';
@@ -38,7 +38,7 @@ export function tokenSetting(ms: number): Setting {
       'How long Corosync waits for the token before it forms a new membership. A node that does not join within the ' +
       'consensus time (1.2 × token) counts as lost (corosync.conf(5)).',
     unit: 'ms',
-    defaults: allEditions(ms),
+    defaults: { current: ms },
     schema: millisecondsBetween(500, 120_000),
   };
 }

@@ -5,7 +5,7 @@ import { guestProgram, perlCommand } from '../../../lab/util/programs/guest-prog
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientsReadEachOther, type SharedFiles } from '../cluster/clients.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { allEditions, secondsBetween } from '../guest/setting-values.ts';
+import { secondsBetween } from '../guest/setting-values.ts';
 
 /** Where clients reach a web server that accepts uploads. */
 export interface WebService {
@@ -21,7 +21,7 @@ export const httpTimeoutSetting: Setting = {
   description:
     'How long a client waits for a response, including the time to connect, before it abandons a request.',
   unit: 's',
-  defaults: allEditions(5),
+  defaults: { current: 5 },
   schema: secondsBetween(0.5, 60),
 };
 

@@ -5,24 +5,24 @@ import { sbdOf, watchdogPropertyOf } from '../../../lab/own-cluster/fencing.ts';
 import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import { consensusMs } from '../../../lab/software/corosync/timers.ts';
 import type { Setting } from '../../../lab/stack.ts';
-import { allEditions, oneOf, wholeSeconds } from '../../parts/guest/setting-values.ts';
+import { oneOf, wholeSeconds } from '../../parts/guest/setting-values.ts';
 
 export function powerSwitchSettings(devices: readonly Pick<Resource, 'id'>[]): Setting[] {
   return [
     {
       name: 'fence.actSeconds',
       description: 'How long a fence device takes to cut the power.',
-      ...wholeSeconds(allEditions(usualDeviceSeconds), { min: 0, max: 3600 }),
+      ...wholeSeconds({ current: usualDeviceSeconds }, { min: 0, max: 3600 }),
     },
     {
       name: 'fence.answerSeconds',
       description: 'How long a fence device takes to answer after it has cut the power.',
-      ...wholeSeconds(allEditions(0), { min: 0, max: 3600 }),
+      ...wholeSeconds({ current: 0 }, { min: 0, max: 3600 }),
     },
     {
       name: 'fence.failing',
       description: 'A fence device that always fails.',
-      defaults: allEditions('none'),
+      defaults: { current: 'none' },
       schema: oneOf('none', 'all', ...devices.map(({ id }) => id)),
     },
   ];
@@ -40,7 +40,7 @@ export function bootSetting(fencedAfterSeconds: number): Setting {
   return {
     name: 'fence.bootSeconds',
     description: 'How much longer than a virtual machine a server takes to boot, if the cluster fences.',
-    ...wholeSeconds(allEditions(seconds), { min: 0, max: longestBootSeconds }),
+    ...wholeSeconds({ current: seconds }, { min: 0, max: longestBootSeconds }),
   };
 }
 

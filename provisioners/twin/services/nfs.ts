@@ -6,7 +6,7 @@ import { isOn, valueOf, nameOf, optionOf, sourcesOf } from '../../../lab/own-clu
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
-import { allEditions, oneOf } from '../../parts/guest/setting-values.ts';
+import { oneOf } from '../../parts/guest/setting-values.ts';
 import { run, file } from '../../parts/guest/steps.ts';
 import { nfs4TimesOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
 import { graceWatch } from '../../../lab/software/nfs/log.ts';
@@ -138,7 +138,7 @@ export function nfsClientSetup(layout: Layout, defaultClients: readonly Client[]
       {
         name: 'nfs.version',
         description: 'Version of NFS that the clients use.',
-        defaults: allEditions((hasVersion4 ? ['4.2', '4.1', '4.0'] : []).find(serves) ?? '3'),
+        defaults: { current: (hasVersion4 ? ['4.2', '4.1', '4.0'] : []).find(serves) ?? '3' },
         schema: oneOf('3', '4.0', '4.1', '4.2'),
       },
       mountOptionsSetting('Mount options of the clients, without the version.', 'hard'),

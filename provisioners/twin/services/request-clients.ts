@@ -2,7 +2,7 @@ import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { kindOf } from '../../../lab/own-cluster/resources.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { allEditions, wholeSeconds } from '../../parts/guest/setting-values.ts';
+import { wholeSeconds } from '../../parts/guest/setting-values.ts';
 import { wait, file, run } from '../../parts/guest/steps.ts';
 import { clientsWithTimeout, webClients } from '../../parts/web/web-clients.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
@@ -21,7 +21,7 @@ const timeout = 'client.timeout';
 const timeoutSetting: Setting = {
   name: timeout,
   description: 'How long a client waits for an answer.',
-  ...wholeSeconds(allEditions(2), { min: 2, max: 600 }),
+  ...wholeSeconds({ current: 2 }, { min: 2, max: 600 }),
 };
 
 function workloadTiming(settings: Settings): { directory: string; intervalMs: number; timeoutMs: number } {

@@ -4,7 +4,7 @@ import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { printEncoded } from '../../model/replicas.ts';
-import { allEditions, oneOf, wholeSeconds } from '../../parts/guest/setting-values.ts';
+import { oneOf, wholeSeconds } from '../../parts/guest/setting-values.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../client.ts';
@@ -16,13 +16,13 @@ const settings: Setting[] = [
   {
     name: 'smb.mount',
     description: 'hard: clients wait for the server. soft, the default of Linux: their writes fail.',
-    defaults: allEditions('hard'),
+    defaults: { current: 'hard' },
     schema: oneOf('hard', 'soft'),
   },
   {
     name: 'smb.echoInterval',
     description: 'Silence after which a client checks its connection.',
-    ...wholeSeconds(allEditions(60), { min: 1, max: 600 }),
+    ...wholeSeconds({ current: 60 }, { min: 1, max: 600 }),
   },
 ];
 

@@ -34,9 +34,9 @@ describe("the settings of one's own client and of a load", () => {
 
   it('change the cluster only by the packages that its image lacks', () => {
     const given = { client: { command: 'sqlite3', packages: ['sqlite3', 'perl'] }, load: 'files' };
-    const [usual, settings] = [{}, given].map((each) => resolveSettings(heartbeatSarge, 'current', each));
+    const [usual, settings] = [{}, given].map((each) => resolveSettings(heartbeatSarge, each));
     expect(buildSettingsOf(settings ?? {})).to.deep.equal({ ...usual, 'client.packages': 'sqlite3,perl' });
-    const packagesOf = (values = {}) => platformOf(heartbeatSarge, 'current', values).image?.packages ?? [];
+    const packagesOf = (values = {}) => platformOf(heartbeatSarge, values).image?.packages ?? [];
     expect(packagesOf(settings)).to.deep.equal([...packagesOf(usual), 'sqlite3']);
   });
 

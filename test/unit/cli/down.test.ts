@@ -50,7 +50,7 @@ describe('lab down --purge, of labs that were built from folders', () => {
         ownStack: { file: join(folder, stack), plan: 'a' },
         edition: 'current',
         provider: 'qemu',
-        settings: resolveSettings(heartbeatSarge, 'current', {}),
+        settings: resolveSettings(heartbeatSarge, {}),
         createdAt: '2024-05-01T12:00:00.000Z',
         snapshot: null,
       };

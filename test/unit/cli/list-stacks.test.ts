@@ -78,9 +78,11 @@ describe('lab list stacks', () => {
       for (const [n, { title, article, editions }] of rows.entries()) {
         expect({ title, article }).to.deep.equal({
           title: stacks[n]?.title,
-          article: stacks[n]?.article ?? null,
+          article: stacks[n]?.period?.article ?? null,
         });
-        expect(editions.map(({ edition }) => edition)).to.deep.equal(stacks[n]?.editions);
+        expect(editions.map(({ edition }) => edition)).to.deep.equal(
+          article === null ? ['current'] : ['current', 'period'],
+        );
         expect(editions.every(({ ran, platform }) => !ran && platform !== '')).to.equal(true);
       }
     }));
@@ -91,7 +93,7 @@ describe('lab list stacks', () => {
       await keep(folder, run('2026-03-02', { verdict: 'fail' }));
       const { code, stdout } = await runLab(folder, ['list', 'stacks']);
       expect(code).to.equal(0);
-      const { title, author, date } = heartbeatSarge.article ?? {};
+      const { title, author, date } = heartbeatSarge.period?.article ?? {};
       const lines = stdout.split('\n').filter((line) => line.startsWith('heartbeat-sarge '));
       expect(lines).to.have.length(2);
       expect(lines[0]).to.match(

@@ -114,7 +114,7 @@ describe('lab nightly --list', () => {
       ]);
       const { cpus } = await import('node:os');
       const host = { cpu: cpus()[0]?.model ?? 'unknown', cores: String(cpus().length) };
-      const settings = resolveSettings(heartbeatSarge, 'current', {});
+      const settings = resolveSettings(heartbeatSarge, {});
       await openStore(join(folder, 'lab-results')).keep({ ...before, host, settings });
       const { runs } = await listed(folder, [...small, '--time', 'real']);
       expect(runs.map(({ cell, seconds }) => [cell, seconds])).to.deep.equal([
@@ -355,7 +355,7 @@ describe('lab nightly --resume', () => {
   it('does not run again what was kept and not noted', () =>
     inFolder(async (folder) => {
       const results = join(folder, 'lab-results');
-      const settings = resolveSettings(heartbeatSarge, 'current', {});
+      const settings = resolveSettings(heartbeatSarge, {});
       const blow = { seed: 7, run: 1, of: 1, heartbeatIntervalMs: 2000, waitMs: 5 };
       await saveNight(results, exampleNight(cells, { provider: 'libvirt' }));
       await openStore(results).keep(smallRecord({ id: 'r1', settings, blow }), {

@@ -80,7 +80,7 @@ const onRig = (work: (rig: Rig) => Promise<void>) => (): Promise<void> =>
             stack: 'heartbeat-sarge',
             edition: 'current',
             provider: 'libvirt',
-            settings: resolveSettings(heartbeatSarge, 'current', {}),
+            settings: resolveSettings(heartbeatSarge, {}),
             createdAt: '2024-05-01T12:00:00.000Z',
             snapshot: null,
           };
@@ -163,7 +163,7 @@ describe('a lab through Vagrant, on the command line', () => {
     onRig(async ({ make, cwd }) => {
       await makeOlder(make);
       const { spec } = await labRequest({ cwd, env: process.env } as CliContext, {} as GlobalOptions, {});
-      expect(spec.settings).to.deep.equal(resolveSettings(heartbeatSarge, 'current', { deadtime: 7 }));
+      expect(spec.settings).to.deep.equal(resolveSettings(heartbeatSarge, { deadtime: 7 }));
     }),
   );
 

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { editionsOf } from '../../../lab/stack/editions.ts';
 import { stacks } from '../../../lab/cli/registry.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
@@ -40,9 +41,9 @@ describe('lab vagrantfile', () => {
       for (const provider of ['virtualbox', 'libvirt']) {
         const of = async (...words: string[]) =>
           await runLab(folder, ['vagrantfile', ...words, '--provider', provider]);
-        for (const { name, editions } of stacks)
-          for (const edition of editions) {
-            const { code, stdout, stderr } = await of(name, '--edition', edition);
+        for (const stack of stacks)
+          for (const { edition } of editionsOf(stack)) {
+            const { code, stdout, stderr } = await of(stack.name, '--edition', edition);
             if (code === 0)
               expect(stdout).to.match(/BaseBox\.provide|box_url = "https:\/\/cloud\.centos\.org/);
             else if (code !== 69) expect(stderr).to.contain('there is no public Vagrant box');

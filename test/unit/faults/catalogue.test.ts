@@ -14,10 +14,9 @@ const standing = { ttlMs: 1000 };
 function placeOn(name: string, node = 'nfs01'): FaultSite {
   const stack = stacks.find((each) => each.name === name);
   if (stack === undefined) throw new Error(`no stack ${name}`);
-  const settings = resolveSettings(stack, 'current', {});
-  const targets = stack.faultTargets('current', settings);
-  if (targets === undefined) throw new Error(`${name} has no anatomy`);
-  return { node, targets, topology: stack.topology('current', settings) };
+  const settings = resolveSettings(stack, {});
+  const targets = stack.faultTargets(settings);
+  return { node, targets, topology: stack.topology(settings) };
 }
 
 /** The least that has to be said of a fault. */

@@ -9,9 +9,7 @@ import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
 import { planOf } from '../stack/plans/plan-of.ts';
 
 function anatomyOf(stack: Stack, changes: Record<string, string> = {}): FaultTargets {
-  const targets = stack.faultTargets('current', resolveSettings(stack, 'current', changes));
-  if (targets === undefined) throw new Error(`${stack.name} has no anatomy`);
-  return targets;
+  return stack.faultTargets(resolveSettings(stack, changes));
 }
 
 /** Everything that the plan of the current edition writes and runs, as one text. */
@@ -36,15 +34,11 @@ for (const stack of stacks)
     const targets = anatomyOf(stack);
     const text = planText(stack);
 
-    it('is named for the edition that was run, and for no other', () => {
-      expect(stack.faultTargets('period', resolveSettings(stack, 'period', {}))).to.equal(undefined);
-    });
-
     it('is on networks of its topology, that of the service among them', () => {
-      const { networks } = stack.topology('current', resolveSettings(stack, 'current', {}));
+      const { networks } = stack.topology(resolveSettings(stack, {}));
       const { service, replication, heartbeat } = targets.networks;
       expect(networks.map(({ name }) => name)).to.include.members([service, replication, ...heartbeat]);
-      expect(service).to.equal(stack.service('current').network);
+      expect(service).to.equal(stack.service().network);
     });
 
     it('is the port, the device and the mount point of the plan', () => {
@@ -107,9 +101,9 @@ describe('what differs between stacks and settings', () => {
   });
 
   it("waits for Pacemaker's dc-deadtime, which a twin may set", () => {
-    const settings = { ...resolveSettings(pacemakerCentos7, 'current', {}), 'property.dc-deadtime': '1min' };
-    const bootAlone = pacemakerCentos7.faultTargets('current', settings)?.bootAlone;
-    expect(bootAlone?.from).to.include('dc-deadtime=60s');
-    expect((bootAlone?.waitMs ?? 0) - anatomyOf(pacemakerCentos7).bootAlone.waitMs).to.equal(40_000);
+    const settings = { ...resolveSettings(pacemakerCentos7, {}), 'property.dc-deadtime': '1min' };
+    const { bootAlone } = pacemakerCentos7.faultTargets(settings);
+    expect(bootAlone.from).to.include('dc-deadtime=60s');
+    expect(bootAlone.waitMs - anatomyOf(pacemakerCentos7).bootAlone.waitMs).to.equal(40_000);
   });
 });

@@ -1,8 +1,9 @@
 import { expect } from 'chai';
+import { blueprintOf, editionsOf } from '../../../lab/stack/editions.ts';
 import { InfrastructureError, UsageError } from '../../../lab/util/errors.ts';
 import type { Edition } from '../../../lab/stack/plans/plan.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
-import type { Setting, Settings, Stack } from '../../../lab/stack.ts';
+import type { Blueprint, Setting, Settings, Stack } from '../../../lab/stack.ts';
 import { Topology } from '../../../lab/machines/topology.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { planOf } from '../stack/plans/plan-of.ts';
@@ -24,8 +25,7 @@ export function wordsOf({ schema }: Pick<Setting, 'schema'>): string[] {
  * accepted, and what of them is not the word.
  */
 function accepted(
-  stack: Stack,
-  edition: Edition,
+  stack: Blueprint,
   { name }: Setting,
   word: string,
 ): { overrides: Record<string, string>; beside: Record<string, string> } {
@@ -35,7 +35,7 @@ function accepted(
   for (const beside of [{}, ...others])
     try {
       const overrides = { ...beside, [name]: word };
-      resolveSettings(stack, edition, overrides);
+      resolveSettings(stack, overrides);
       return { overrides, beside };
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
@@ -54,14 +54,15 @@ export function effectless(
   setting: Setting,
   word: string,
 ): string | undefined {
+  const blueprint = blueprintOf(stack, edition);
   const told = (overrides: Record<string, string>): string =>
     JSON.stringify([
       planOf(edition, overrides, stack).sections,
-      stack.platform(edition, resolveSettings(stack, edition, overrides)).name,
+      blueprint.platform(resolveSettings(blueprint, overrides)).name,
     ]);
-  const { overrides, beside } = accepted(stack, edition, setting, word);
+  const { overrides, beside } = accepted(blueprint, setting, word);
   const same = told(overrides) === told(beside);
-  const isDefault = setting.schema.parse(word) === setting.defaults[edition];
+  const isDefault = setting.schema.parse(word) === setting.defaults.current;
   const leftOut = edition === 'period' && /\bperiod edition\b/.test(setting.description);
   if (isDefault) return same ? undefined : 'is the default, and said aloud it changes the plan';
   return same && !leftOut ? 'changes nothing in the plan' : undefined;
@@ -69,15 +70,15 @@ export function effectless(
 
 /** Every word of every setting gives a plan, and what goes with it. */
 export function acceptsEverySetting(stack: Stack): void {
-  for (const edition of stack.editions)
-    for (const setting of stack.settings)
+  for (const { edition, blueprint } of editionsOf(stack))
+    for (const setting of blueprint.settings)
       for (const word of wordsOf(setting)) {
         const given = `${setting.name}=${word}`;
         it(`has a plan of its own with ${given} (${edition})`, () => {
           expect(effectless(stack, edition, setting, word)).to.equal(undefined);
-          const { overrides } = accepted(stack, edition, setting, word);
-          const values = resolveSettings(stack, edition, overrides);
-          const nodes = Topology.parse(stack.topology(edition, values)).nodes.map(({ name }) => name);
+          const { overrides } = accepted(blueprint, setting, word);
+          const values = resolveSettings(blueprint, overrides);
+          const nodes = Topology.parse(blueprint.topology(values)).nodes.map(({ name }) => name);
           const steps = planOf(edition, overrides, stack).sections.flatMap((each) => each.steps);
           for (const step of steps) expect(nodes).to.include.members([...step.nodes]);
           expect(mainWorkload(stack, values).intervalMs).to.be.above(0);
@@ -86,8 +87,8 @@ export function acceptsEverySetting(stack: Stack): void {
 
         if (edition === 'current')
           it(`knows what is healthy with ${given}, and takes nothing for granted`, async () => {
-            const { overrides } = accepted(stack, edition, setting, word);
-            await findsNothingWell(stack, resolveSettings(stack, edition, overrides));
+            const { overrides } = accepted(blueprint, setting, word);
+            await findsNothingWell(stack, resolveSettings(blueprint, overrides));
           });
       }
 }

@@ -19,7 +19,7 @@ const lost: Takeover = { cause: 'node-lost', from: 'nfs01', to: 'nfs02', emulate
 const planned: Takeover = { cause: 'planned', from: 'nfs02', to: 'nfs01', emulated: true };
 
 function settings(stack: Stack, overrides: Overrides): ReturnType<typeof resolveSettings> {
-  return resolveSettings(stack, 'current', overrides);
+  return resolveSettings(stack, overrides);
 }
 
 function timingOf(stack: Stack, overrides: Overrides = {}): ReturnType<Stack['timing']> {

@@ -30,9 +30,7 @@ describe('the plan of heartbeat-etch-apache', () => {
     const text = fileOf(current({ 'heartbeat.media': 'eth+serial' }), '/etc/ha.d/ha.cf');
     expect(text).to.include('bcast eth1\nbaud 9600\nserial /dev/ttyS1\n');
     expect(text).not.to.include('eth2');
-    expect(heartbeatEtchApache.topology('current').serialLines).to.deep.equal([
-      { between: ['nfs01', 'nfs02'] },
-    ]);
+    expect(heartbeatEtchApache.topology().serialLines).to.deep.equal([{ between: ['nfs01', 'nfs02'] }]);
   });
 
   it('keeps the order of resources of the article', () => {
@@ -82,7 +80,7 @@ describe('the plan of heartbeat-etch-apache', () => {
   });
 
   it('is refused without the secret it needs', () => {
-    const settings = resolveSettings(heartbeatEtchApache, 'current', {});
-    expect(() => heartbeatEtchApache.plan('current', settings, {})).to.throw(TypeError, 'authkeys');
+    const settings = resolveSettings(heartbeatEtchApache, {});
+    expect(() => heartbeatEtchApache.plan(settings, {})).to.throw(TypeError, 'authkeys');
   });
 });

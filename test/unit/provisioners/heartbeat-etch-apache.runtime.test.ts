@@ -10,7 +10,7 @@ import { healthScript, membersOf } from './members.ts';
 const { health, readBack, budget, phases } = membersOf(heartbeatEtchApache);
 
 function settings(overrides: Record<string, string> = {}): Settings {
-  return resolveSettings(heartbeatEtchApache, 'current', overrides);
+  return resolveSettings(heartbeatEtchApache, overrides);
 }
 
 interface Shown {

@@ -28,7 +28,7 @@ describe('the plan of heartbeat-etch-iscsi', () => {
       '',
     ]);
     expect(plan.sections[0]?.articleSection).to.equal('Setup NIC-Bonding');
-    const topology = heartbeatEtchIscsi.topology('current');
+    const topology = heartbeatEtchIscsi.topology();
     expect(addressOn(topology, 'nfs01', 'cluster')).to.equal('192.168.33.21');
     expect(fileOf(plan, '/etc/hosts', 'sv01')).to.include('192.168.33.22   nfs02.lab.example nfs02\n');
     for (const node of topology.nodes.filter(({ role }) => role === 'server'))
@@ -101,9 +101,7 @@ describe('the plan of heartbeat-etch-iscsi', () => {
       expect(made).to.have.length(1);
       expect(made[0]).to.include(disk(n + 1));
     }
-    expect(
-      mainWorkload(heartbeatEtchIscsi, resolveSettings(heartbeatEtchIscsi, 'current', {})),
-    ).to.deep.equal({
+    expect(mainWorkload(heartbeatEtchIscsi, resolveSettings(heartbeatEtchIscsi, {}))).to.deep.equal({
       kind: 'block-append',
       directory: '/mnt/lun',
       intervalMs: 100,
@@ -147,7 +145,7 @@ describe('the plan of heartbeat-etch-iscsi', () => {
   });
 
   it('is refused without the secret it needs', () => {
-    const settings = resolveSettings(heartbeatEtchIscsi, 'current', {});
-    expect(() => heartbeatEtchIscsi.plan('current', settings, {})).to.throw(TypeError, 'authkeys');
+    const settings = resolveSettings(heartbeatEtchIscsi, {});
+    expect(() => heartbeatEtchIscsi.plan(settings, {})).to.throw(TypeError, 'authkeys');
   });
 });

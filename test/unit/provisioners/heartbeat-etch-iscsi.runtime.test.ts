@@ -14,7 +14,7 @@ const { health, readBack, active, budget, phases } = membersOf(heartbeatEtchIscs
 const iqn = 'iqn.2001-04.com.example:storage.disk2.sys1.xyz';
 
 function settings(overrides: Record<string, string> = {}): Settings {
-  return resolveSettings(heartbeatEtchIscsi, 'current', overrides);
+  return resolveSettings(heartbeatEtchIscsi, overrides);
 }
 
 interface Shown {

@@ -44,7 +44,7 @@ for (const [name, mountPoint] of Object.entries(mountPoints))
     const stack = stackNamed(name);
     const active = server(mountPoint, true);
     const standby = server(mountPoint, false);
-    const topology = stack.topology('current');
+    const topology = stack.topology();
 
     const labOf = (servers: Readonly<Record<string, Record<string, string>>>) => {
       const { lab } = fakeLab((node) => {
@@ -57,7 +57,7 @@ for (const [name, mountPoint] of Object.entries(mountPoints))
     };
     /** Returns the failed checks of the three conditions of each server. */
     const failed = async (servers: Readonly<Record<string, Record<string, string>>>) => {
-      const settings = resolveSettings(stack, 'current', { autoFailback: 'on' });
+      const settings = resolveSettings(stack, { autoFailback: 'on' });
       const conditions = await stack.health(labOf(servers), settings, { thorough: false });
       return conditions
         .slice(0, Object.keys(servers).length === 2 ? 6 : 4)
@@ -99,7 +99,7 @@ for (const [name, mountPoint] of Object.entries(mountPoints))
     it('are not healthy if the data is mounted read-only, or ext4 has counted errors', async () => {
       const problems = async (mounts: string, ext4 = '') => {
         const lab = labOf({ nfs01: { ...active, mounts, ext4 }, nfs02: standby });
-        const health = await stack.health(lab, resolveSettings(stack, 'current', {}), { thorough: false });
+        const health = await stack.health(lab, resolveSettings(stack, {}), { thorough: false });
         return health.flatMap(({ ok, what, problem }) =>
           !ok && what.includes('file systems') ? problem : [],
         );

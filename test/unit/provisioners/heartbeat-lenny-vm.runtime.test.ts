@@ -11,7 +11,7 @@ import { healthScript, membersOf } from './members.ts';
 const { health, readBack, active, budget, timeouts, phases } = membersOf(heartbeatLennyVm);
 
 function settings(overrides: Record<string, string> = {}): Settings {
-  return resolveSettings(heartbeatLennyVm, 'current', overrides);
+  return resolveSettings(heartbeatLennyVm, overrides);
 }
 
 interface Shown {

@@ -61,7 +61,7 @@ describe('the phases of a failover', () => {
       it(`of ${name} ${node === 'nfs02' ? 'end in the order of haresources' : 'ignore the lost server'}`, () => {
         const stack = stackNamed(name);
         const takeover = { cause: 'node-lost', from: 'nfs01', to: 'nfs02', emulated: true } as const;
-        const phases = stack.phases(takeover, resolveSettings(stack, 'current', {}));
+        const phases = stack.phases(takeover, resolveSettings(stack, {}));
         const ended = events.map(([event]) => {
           const [kind = '', subject] = event.split(' ');
           const about = subject === undefined ? {} : { subject };

@@ -1,17 +1,18 @@
 import { expect } from 'chai';
+import { editionsOf } from '../../../lab/stack/editions.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { Topology } from '../../../lab/machines/topology.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 
 describe('the plan of heartbeat-sarge', () => {
-  for (const edition of heartbeatSarge.editions) {
+  for (const { edition, blueprint } of editionsOf(heartbeatSarge)) {
     it(`is the same every time (${edition})`, () => {
       expect(JSON.stringify(planOf(edition))).to.equal(JSON.stringify(planOf(edition)));
     });
 
     it(`names only nodes of its topology, and secrets only where they belong (${edition})`, () => {
-      const names = Topology.parse(heartbeatSarge.topology(edition)).nodes.map((node) => node.name);
+      const names = Topology.parse(blueprint.topology()).nodes.map((node) => node.name);
       const plan = planOf(edition);
       expect(plan.nodes.map((node) => node.name)).to.deep.equal(names);
       for (const step of plan.sections.flatMap((section) => section.steps)) {
@@ -55,10 +56,10 @@ describe('the plan of heartbeat-sarge', () => {
       );
       expect(fileOf(plan, '/etc/ha.d/ha.cf')).not.to.include('serial');
       const machines = (overrides: Record<string, string>): Topology =>
-        heartbeatSarge.topology('current', resolveSettings(heartbeatSarge, 'current', overrides));
+        heartbeatSarge.topology(resolveSettings(heartbeatSarge, overrides));
       expect(Topology.parse(machines(asked)).serialLines).to.deep.equal([{ between: ['nfs01', 'nfs02'] }]);
       expect(machines({}).serialLines).to.equal(undefined);
-      expect(heartbeatSarge.topology('current')).to.deep.equal(machines({}));
+      expect(heartbeatSarge.topology()).to.deep.equal(machines({}));
     });
 
     it('lets dopd and ipfail watch the network with recommended=on, and neither otherwise', () => {
@@ -94,9 +95,9 @@ describe('the plan of heartbeat-sarge', () => {
     });
 
     it('is refused without the secret it needs', () => {
-      const settings = resolveSettings(heartbeatSarge, 'current', {});
+      const settings = resolveSettings(heartbeatSarge, {});
       expect(heartbeatSarge.secretNames).to.deep.equal(['authkeys']);
-      expect(() => heartbeatSarge.plan('current', settings, {})).to.throw(TypeError, 'authkeys');
+      expect(() => heartbeatSarge.plan(settings, {})).to.throw(TypeError, 'authkeys');
     });
 
     it('takes protocol and rate of DRBD from the settings, with external meta-data', () => {
@@ -168,7 +169,7 @@ describe('the plan of heartbeat-sarge', () => {
   });
 
   it('runs on a platform whose image has every package it installs', () => {
-    const image = heartbeatSarge.platform('current').image?.packages ?? [];
+    const image = heartbeatSarge.platform().image?.packages ?? [];
     for (const step of planOf('current').sections.flatMap((section) => section.steps))
       if (step.kind === 'packages') expect(image).to.include.members([...step.packages]);
   });

@@ -17,7 +17,7 @@ import { mainWorkload } from '../../../lab/stack/lookups.ts';
 const { health, redundant, budget, timeouts, phases } = membersOf(heartbeatSarge);
 
 function settings(overrides: Record<string, string> = {}): Settings {
-  return resolveSettings(heartbeatSarge, 'current', overrides);
+  return resolveSettings(heartbeatSarge, overrides);
 }
 
 function procDrbd(

@@ -91,7 +91,7 @@ describe('the known failures of the built-in stacks', () => {
         null,
       );
       // A record may be older than some of the settings.
-      expect(resolveSettings(stackNamed(stack), 'current', {})).to.deep.include(settings);
+      expect(resolveSettings(stackNamed(stack), {})).to.deep.include(settings);
       const harm = { failed, errors, lost, damaged, lock };
       expect(regressionsOf(harm, listed.get(`${stack}/${scenario}`))).to.deep.equal([]);
     });

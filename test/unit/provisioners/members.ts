@@ -24,10 +24,8 @@ export async function healthScript(stack: Stack, settings: Settings): Promise<st
     scripts.push(script);
     return Promise.resolve({ stdout: '', stderr: '', status: 0 });
   };
-  await membersOf(stack).health(
-    { topology: stack.topology('current'), machine: () => ({ exec }) },
-    settings,
-    { thorough: false },
-  );
+  await membersOf(stack).health({ topology: stack.topology(), machine: () => ({ exec }) }, settings, {
+    thorough: false,
+  });
   return scripts[0] ?? '';
 }

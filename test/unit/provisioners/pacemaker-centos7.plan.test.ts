@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { XMLParser } from 'fast-xml-parser';
+import { editionsOf } from '../../../lab/stack/editions.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { Topology } from '../../../lab/machines/topology.ts';
 import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
@@ -22,14 +23,14 @@ function inside(xml: string, opening: string): string[] {
 }
 
 describe('the plan of pacemaker-centos7', () => {
-  for (const edition of pacemakerCentos7.editions) {
+  for (const { edition, blueprint } of editionsOf(pacemakerCentos7)) {
     it(`is the same every time (${edition})`, () => {
       const again = planOf(edition, {}, pacemakerCentos7);
       expect(JSON.stringify(again)).to.equal(JSON.stringify(planOf(edition, {}, pacemakerCentos7)));
     });
 
     it(`names only nodes of its topology (${edition})`, () => {
-      const names = Topology.parse(pacemakerCentos7.topology(edition)).nodes.map((node) => node.name);
+      const names = Topology.parse(blueprint.topology()).nodes.map((node) => node.name);
       const made = planOf(edition, {}, pacemakerCentos7);
       expect(made.nodes.map((node) => node.name)).to.deep.equal(names);
       for (const step of made.sections.flatMap((section) => section.steps)) {
@@ -40,7 +41,7 @@ describe('the plan of pacemaker-centos7', () => {
   }
 
   it('runs on a platform whose image has every package it installs', () => {
-    const image = pacemakerCentos7.platform('current').image?.packages ?? [];
+    const image = pacemakerCentos7.platform().image?.packages ?? [];
     for (const step of plan.sections.flatMap((section) => section.steps))
       if (step.kind === 'packages') expect(image).to.include.members([...step.packages]);
   });
@@ -303,7 +304,7 @@ describe('fencing by the host', () => {
 
   it('needs a provider that can', () => {
     const needs = (overrides: Record<string, string>): unknown =>
-      pacemakerCentos7.needs?.(resolveSettings(pacemakerCentos7, 'current', overrides));
+      pacemakerCentos7.needs?.(resolveSettings(pacemakerCentos7, overrides));
     expect(needs({})).to.deep.equal([]);
     expect(needs({ fencing: 'host' })).to.deep.equal([{ capability: 'fence', setting: 'fencing=host' }]);
   });

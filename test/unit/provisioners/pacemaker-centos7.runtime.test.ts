@@ -13,7 +13,7 @@ import { detectionMs } from '../../../lab/software/corosync/timers.ts';
 const { health, readBack, redundant, active, budget, timeouts, phases } = membersOf(pacemakerCentos7);
 
 function settings(overrides: Record<string, string> = {}): Settings {
-  return resolveSettings(pacemakerCentos7, 'current', overrides);
+  return resolveSettings(pacemakerCentos7, overrides);
 }
 
 /** What a look at a server prints; the parts are real outputs. */

@@ -10,8 +10,7 @@ const unfenced = { fencing: 'none', 'drbd.fencing': 'dont-care' };
 
 describe('the plan of pacemaker-nfs', () => {
   it('follows no article', () => {
-    expect(pacemakerNfs.article).to.equal(undefined);
-    expect(pacemakerNfs.editions).to.deep.equal(['current']);
+    expect(pacemakerNfs.period).to.equal(undefined);
     expect(current().errata).to.deep.equal([]);
     expect(current().introduction.join(' ')).to.contain('follows no article');
   });

@@ -11,7 +11,7 @@ import { membersOf } from './members.ts';
 const { health, active, budget } = membersOf(pacemakerNfs);
 
 function settings(overrides: Record<string, string> = {}): Settings {
-  return resolveSettings(pacemakerNfs, 'current', overrides);
+  return resolveSettings(pacemakerNfs, overrides);
 }
 
 const standby = `=== addresses

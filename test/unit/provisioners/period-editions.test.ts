@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { blueprintOf } from '../../../lab/stack/editions.ts';
 import { stackNamed } from '../../../lab/cli/registry.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
@@ -8,31 +9,6 @@ const period = (stack: string, overrides: Record<string, string> = {}) =>
 
 /** The plans themselves are compared with the articles in articles.test.ts. */
 describe('the period edition', () => {
-  const machines = {
-    'heartbeat-sarge': ['client 192.168.0.100/24', 'server1 192.168.0.172/24', 'server2 192.168.0.173/24'],
-    'heartbeat-etch-apache': ['debian1 192.168.69.14/24 10.0.0.1/8', 'debian2 192.168.69.15/24 10.0.0.2/8'],
-    'heartbeat-etch-iscsi': [
-      'master 192.168.2.1/24 192.168.178.2/24',
-      'slave 192.168.2.2/24 192.168.178.3/24',
-    ],
-    'heartbeat-lenny-vm': [
-      'hauptserver 192.168.0.11/24 192.168.1.11/24',
-      'ausfallserver 192.168.0.12/24 192.168.1.12/24',
-    ],
-    'pacemaker-centos7': [
-      'sv01 192.168.33.11/24',
-      'sv02 192.168.33.12/24',
-      'nfs01 192.168.33.21/24',
-      'nfs02 192.168.33.22/24',
-    ],
-  };
-  for (const [stack, nodes] of Object.entries(machines))
-    it(`of ${stack} has the machines of the article`, () => {
-      expect(period(stack).nodes.map(({ name, addresses }) => [name, ...addresses].join(' '))).to.deep.equal(
-        nodes,
-      );
-    });
-
   /** Settings, and what they put into a file. */
   const files: [stack: string, overrides: Record<string, string>, file: string, text: string][] = [
     [
@@ -141,9 +117,9 @@ describe('the period edition', () => {
     });
 
   it('of heartbeat-sarge has a serial line only if heartbeat uses it', () => {
-    const stack = stackNamed('heartbeat-sarge');
+    const blueprint = blueprintOf(stackNamed('heartbeat-sarge'), 'period');
     const linesWith = (overrides: Record<string, string>) =>
-      stack.topology('period', resolveSettings(stack, 'period', overrides)).serialLines;
+      blueprint.topology(resolveSettings(blueprint, overrides)).serialLines;
     expect(linesWith({ 'heartbeat.media': 'eth+serial' })).to.deep.equal([
       { between: ['server1', 'server2'] },
     ]);

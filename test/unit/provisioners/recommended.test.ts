@@ -28,15 +28,15 @@ describe('recommended=on', () => {
         'drbd-peer-outdater',
         'haclient 4750',
       ]);
-      const settings = resolveSettings(stack, 'current', on);
-      expect(stack.topology('current', settings).serialLines).to.have.length(1);
-      expect(stack.faultTargets('current', settings)?.networks.serialLine).to.equal(true);
-      expect(() => resolveSettings(stack, 'current', { 'heartbeat.dopd': 'on' })).to.throw('serial line');
+      const settings = resolveSettings(stack, on);
+      expect(stack.topology(settings).serialLines).to.have.length(1);
+      expect(stack.faultTargets(settings).networks.serialLine).to.equal(true);
+      expect(() => resolveSettings(stack, { 'heartbeat.dopd': 'on' })).to.throw('serial line');
     });
 
   it('does not switch a safeguard on again when its settings are resolved twice', () => {
-    const settings = resolveSettings(pacemakerCentos7, 'current', { ...on, portblock: 'off' });
-    expect(resolveSettings(pacemakerCentos7, 'current', settings)).to.include({ portblock: false });
+    const settings = resolveSettings(pacemakerCentos7, { ...on, portblock: 'off' });
+    expect(resolveSettings(pacemakerCentos7, settings)).to.include({ portblock: false });
   });
 
   it('gives pacemaker-centos7 fencing with a delay, portblock, nfsdcld and NFSv4.2', () => {
@@ -50,7 +50,7 @@ describe('recommended=on', () => {
       '[nfsdcld]',
       'nfsvip:/ /mnt -o hard,vers=4.2',
     ]);
-    expect(groupOrder(resolveSettings(pacemakerCentos7, 'current', on)).join(' ')).to.equal(
+    expect(groupOrder(resolveSettings(pacemakerCentos7, on)).join(' ')).to.equal(
       'block fs vip nfsserver exportfs unblock',
     );
   });
@@ -63,11 +63,11 @@ describe('the safeguards of pacemaker-centos7', () => {
     [{ 'nfs.version': '4.2', nfsserver: 'cloned' }, 'needs nfsserver=agent'],
   ] as const)
     it(`refuse ${JSON.stringify(given)}`, () => {
-      expect(() => resolveSettings(pacemakerCentos7, 'current', given)).to.throw(message);
+      expect(() => resolveSettings(pacemakerCentos7, given)).to.throw(message);
     });
 
   it('are not recorded while they are off, so that a history continues; other stacks keep settings of the same name', () => {
-    expect(resolveSettings(pacemakerCentos7, 'current', {})).not.to.have.any.keys(
+    expect(resolveSettings(pacemakerCentos7, {})).not.to.have.any.keys(
       'fencing.delay',
       'corosync.bootDelay',
       'corosync.stopsWithPacemaker',
@@ -75,11 +75,11 @@ describe('the safeguards of pacemaker-centos7', () => {
       'nfsdcld',
       'nfs.version',
     );
-    expect(resolveSettings(heartbeatSarge, 'current', {})).to.include({
+    expect(resolveSettings(heartbeatSarge, {})).to.include({
       'nfs.version': '3',
       'heartbeat.media': 'eth',
     });
-    expect(resolveSettings(pacemakerNfs, 'current', { 'fencing.delay': '0' })).to.include({
+    expect(resolveSettings(pacemakerNfs, { 'fencing.delay': '0' })).to.include({
       'fencing.delay': 0,
     });
   });

@@ -70,7 +70,7 @@ describe('settings', () => {
     for (const [refused, accepted] of pairs)
       it(`of ${name}: ${JSON.stringify(refused)} is refused, with ${JSON.stringify(accepted)} accepted`, () => {
         const stack = stackNamed(name);
-        const resolve = (overrides: Record<string, string>) => resolveSettings(stack, 'current', overrides);
+        const resolve = (overrides: Record<string, string>) => resolveSettings(stack, overrides);
         const named = Object.keys(refused).join('|');
         expect(() => resolve(refused)).to.throw(UsageError, new RegExp(`(?:${named})=`));
         expect(() => resolve({ ...refused, ...accepted })).not.to.throw();

@@ -11,11 +11,11 @@ type Example = (typeof examples)[number];
 
 async function twin(name: Example, set: Settings = {}): Promise<[Stack, Settings]> {
   const stack = twinOf(await exampleCluster(name), { name, path: name, options: {} });
-  return [stack, resolveSettings(stack, 'current', set)];
+  return [stack, resolveSettings(stack, set)];
 }
 
 const lost = (stack: Stack) =>
-  ({ cause: 'node-lost', from: stack.preferredActive('current'), to: 'b', emulated: false }) as const;
+  ({ cause: 'node-lost', from: stack.preferredActive(), to: 'b', emulated: false }) as const;
 
 const expected: Record<Example, { servers: string; writer: string; port: number; phases: string }> = {
   'heartbeat-mariadb': {
@@ -50,11 +50,11 @@ for (const [name, facts] of Object.entries(expected))
       const [stack, settings] = await twin(name as Example);
       expect({
         servers: stack
-          .topology('current')
+          .topology()
           .nodes.flatMap((node) => (node.role === 'server' ? [node.name] : []))
           .join(' '),
         writer: mainWorkload(stack, settings).kind,
-        port: stack.service('current').tcpPort,
+        port: stack.service().tcpPort,
         phases: stack
           .phases(lost(stack), settings)
           .map((phase) => phase.name)
@@ -75,7 +75,7 @@ describe('a twin', () => {
 
   it('writes a changed setting into the file, and follows it', async () => {
     const [stack, settings] = await twin('heartbeat-nfs', { deadtime: 20 });
-    expect(JSON.stringify(stack.plan('current', settings, { authkeys: 'x' }))).to.match(/deadtime 20\b/);
+    expect(JSON.stringify(stack.plan(settings, { authkeys: 'x' }))).to.match(/deadtime 20\b/);
     expect(stack.manager(settings).detectionMs).to.equal(20_000);
   });
 
@@ -89,7 +89,7 @@ describe('a twin', () => {
     };
     const [stack, usual] = await twin('pacemaker-postgres');
     expect(usual).not.to.have.any.keys(Object.keys(added));
-    const plan = stack.plan('current', resolveSettings(stack, 'current', added), { authkeys: 'x' });
+    const plan = stack.plan(resolveSettings(stack, added), { authkeys: 'x' });
     const files = plan.sections.flatMap(({ steps }) =>
       steps.flatMap((step) => (step.kind === 'file' ? step.content : [])),
     );
@@ -104,7 +104,7 @@ describe('a twin', () => {
   it('takes no misspelt option and no password', async () => {
     const [stack] = await twin('pacemaker-postgres');
     for (const name of ['files.migration-treshold', 'database.monitor_password'])
-      expect(() => resolveSettings(stack, 'current', { [name]: 'x' })).to.throw('has no setting');
+      expect(() => resolveSettings(stack, { [name]: 'x' })).to.throw('has no setting');
     expect(stack.settings.filter(({ name }) => name.includes('passw'))).to.deep.equal([]);
   });
 
@@ -121,7 +121,7 @@ describe('a twin', () => {
     const once = asked;
     await stack.audit?.();
     expect(asked).to.equal(once);
-    const facts = (set: Settings) => stack.twin?.(resolveSettings(stack, 'current', set));
+    const facts = (set: Settings) => stack.twin?.(resolveSettings(stack, set));
     const [remedy = ''] = facts({})?.findings?.find(({ id }) => id === 'unwatched')?.set ?? [];
     const remedied = facts({ [remedy.replace(/=.*/, '')]: '20s' });
     expect(remedied?.set).to.deep.equal([remedy]);
@@ -146,7 +146,7 @@ describe('a twin', () => {
       const exec = (node: string) => () =>
         Promise.resolve({ stdout: node === 'db-2' ? sections.join('\n') : '', stderr: '', status: 0 });
       return membersOf(stack).active({
-        topology: stack.topology('current'),
+        topology: stack.topology(),
         machine: (node) => ({ exec: exec(node) }),
       });
     };
@@ -165,7 +165,7 @@ describe('the lines that a report may cite', () => {
       { ...cluster, configurations: [first, { ...first, sources }] },
       { name: 'a', path: 'a', options: {} },
     );
-    const { statements = [] } = stack.twin?.(resolveSettings(stack, 'current', {})) ?? {};
+    const { statements = [] } = stack.twin?.(resolveSettings(stack, {})) ?? {};
     expect(
       statements
         .filter(({ text }) => text.startsWith('deadtime'))

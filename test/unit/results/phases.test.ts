@@ -16,7 +16,7 @@ describe('the table of phases', () => {
 
   for (const stack of stacks)
     it(`has every phase of ${stack.name}, and two that follow each other in different colours`, () => {
-      const settings = resolveSettings(stack, 'current', {});
+      const settings = resolveSettings(stack, {});
       for (const takeover of takeovers) {
         const names = stack.phases(takeover, settings).map(({ name }) => name);
         const colours = names.map((name) => phaseFacts(name)?.colour);

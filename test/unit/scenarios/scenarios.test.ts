@@ -8,7 +8,7 @@ import { failureOf } from '../../fakes/failure.ts';
 import { fakeStack } from '../../fakes/stack.ts';
 import { fakeTargets, fakeStage } from '../../fakes/stage.ts';
 
-const usual = { edition: 'current', settings: {} } as const;
+const usual = { settings: {} } as const;
 
 for (const scenario of scenarios)
   describe(`every scenario: ${scenario.name}`, () => {
@@ -80,22 +80,6 @@ for (const scenario of scenarios)
       await scenario.run(stage);
       expect(new Set(scenario.needs)).to.deep.equal(needed);
     });
-
-    it('is refused, with the reason, on a stack that lacks what it takes hold of', async () => {
-      const asked: string[] = [];
-      const { stage } = fakeStage({
-        faultTargets: () => {
-          asked.push('anatomy');
-          return fakeTargets;
-        },
-      });
-      await scenario.run(stage);
-      const without = fakeStack({ faultTargets: () => undefined });
-      const reason = scenario.unsuited?.({ stack: without, ...usual });
-      if (asked.length > 0)
-        expect(reason).to.equal('the current edition of fake-stack does not define what faults can act on');
-      else expect(reason).to.equal(undefined);
-    });
   });
 
 describe('scenarios that make no sense', () => {
@@ -162,11 +146,11 @@ describe('scenarios that make no sense', () => {
 
   it('are none of those that every stack can have', () => {
     for (const stack of stacks) {
-      const settings = resolveSettings(stack, 'current', {});
+      const settings = resolveSettings(stack, {});
       const names = scenarios
-        .filter((each) => each.unsuited?.({ stack, edition: 'current', settings }) !== undefined)
+        .filter((each) => each.unsuited?.({ stack, settings }) !== undefined)
         .map(({ name }) => name);
-      const fenced = stack.faultTargets('current', settings)?.fences === true;
+      const fenced = stack.faultTargets(settings).fences;
       const expected = fenced
         ? /^(?:(?:kill|hang|minority|quorum|sbd|one-link)-|split-brain$)/
         : /^(?:(?:kill|hang|minority|quorum|sbd|one-link|fence)-|fencing-race$|disk-hang$|maintenance$)/;

@@ -7,7 +7,7 @@ const on =
   (arch: string, name: string, given = {}) =>
   () => {
     const stack = stackNamed(name);
-    ensureRunsOnArch(arch, { stack, edition: 'current', settings: resolveSettings(stack, 'current', given) });
+    ensureRunsOnArch(arch, { stack, settings: resolveSettings(stack, given) });
   };
 
 describe('ARM machines', () => {

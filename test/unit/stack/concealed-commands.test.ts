@@ -13,7 +13,7 @@ import { outputHider } from '../../../lab/util/text/command-output.ts';
 import { idsIn, mayBeSame } from '../../../lab/util/text/hidden-id.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 
-const settingsWith = (command: string) => resolveSettings(heartbeatSarge, 'current', { client: { command } });
+const settingsWith = (command: string) => resolveSettings(heartbeatSarge, { client: { command } });
 const concealed = (command: string) => String(settingsWith(command)['client.command']);
 const fileOf = (text: string) => join(stateFolder(process.env), 'commands', idsIn(text).join());
 
@@ -84,7 +84,7 @@ describe("the user's command in the settings of a run", () => {
   it('gives a sweep one combination for each command, and no secret even in an error', () => {
     const sweep = (...more: string[]) => {
       const set = [`client.command=${command}`, `client.command=${other}`, ...more];
-      return cellsOf(heartbeatSarge, 'current', {}, axesOf(heartbeatSarge, set));
+      return cellsOf(heartbeatSarge, {}, axesOf(heartbeatSarge, set));
     };
     expect(sweep().map(({ at }) => at['client.command'])).to.deep.equal([command, other].map(concealed));
     expect(() => sweep('deadtime=x')).to.throw(/^(?!.*sesame).*not valid/s);

@@ -5,8 +5,8 @@ import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { namedValues } from '../../../lab/util/text/counted.ts';
 
-const base = resolveSettings(heartbeatSarge, 'current', {});
-const cells = (...texts: string[]) => cellsOf(heartbeatSarge, 'current', {}, axesOf(heartbeatSarge, texts));
+const base = resolveSettings(heartbeatSarge, {});
+const cells = (...texts: string[]) => cellsOf(heartbeatSarge, {}, axesOf(heartbeatSarge, texts));
 
 describe('a grid of settings', () => {
   it('has every combination once, the last setting changing first', () => {
@@ -22,7 +22,7 @@ describe('a grid of settings', () => {
 
   it('keeps what the user set, and takes the rest from recommended=on only where that is on', () => {
     const axes = axesOf(heartbeatSarge, ['recommended=off,on']);
-    const grid = cellsOf(heartbeatSarge, 'current', { recommended: true, autoFailback: true }, axes);
+    const grid = cellsOf(heartbeatSarge, { recommended: true, autoFailback: true }, axes);
     expect(grid[0]?.settings).to.deep.equal(base);
     expect(grid[1]?.settings).to.include({ autoFailback: true, 'heartbeat.dopd': true });
   });

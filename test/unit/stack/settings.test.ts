@@ -1,11 +1,12 @@
 import { expect } from 'chai';
+import { blueprintOf } from '../../../lab/stack/editions.ts';
 import { UsageError } from '../../../lab/util/errors.ts';
 import { numberSetting, resolveSettings } from '../../../lab/stack/settings.ts';
 import { heartbeatSarge as stack } from '../../../provisioners/heartbeat-sarge.ts';
 
 function refusal(overrides: unknown): UsageError {
   try {
-    resolveSettings(stack, 'current', overrides);
+    resolveSettings(stack, overrides);
   } catch (error) {
     if (error instanceof UsageError) return error;
     throw error;
@@ -14,45 +15,45 @@ function refusal(overrides: unknown): UsageError {
 }
 
 describe('settings of heartbeat-sarge', () => {
+  const period = blueprintOf(stack, 'period');
+
   it('are the defaults of the edition when nothing is given', () => {
-    const settings = resolveSettings(stack, 'current', undefined);
+    const settings = resolveSettings(stack, undefined);
     expect(settings).to.include({ keepalive: 2, deadtime: 10, autoFailback: true, 'drbd.size': 64 });
-    expect(resolveSettings(stack, 'period', {})['drbd.size']).to.equal(26_624);
+    expect(resolveSettings(period, {})['drbd.size']).to.equal(26_624);
   });
 
   it('accept every default as text and as a value', () => {
-    for (const edition of stack.editions)
-      for (const setting of stack.settings) {
-        const value = setting.defaults[edition];
+    for (const { settings } of [stack, period])
+      for (const setting of settings) {
+        const value = setting.defaults.current;
         expect(setting.schema.parse(value), setting.name).to.equal(value);
         expect(setting.schema.parse(String(value)), setting.name).to.equal(value);
       }
   });
 
   it('name the guest system only if it is not Debian 12, as in older records', () => {
-    expect(resolveSettings(stack, 'current', { system: 'debian-12' })).not.to.have.property('system');
-    const settings = resolveSettings(stack, 'current', { system: 'debian-13' });
+    expect(resolveSettings(stack, { system: 'debian-12' })).not.to.have.property('system');
+    const settings = resolveSettings(stack, { system: 'debian-13' });
     expect(settings['system']).to.equal('debian-13');
-    expect(stack.platform('current', settings).name).to.equal('debian-13');
-    expect(stack.platform('period', settings).name).to.equal('debian-sarge');
+    expect(stack.platform(settings).name).to.equal('debian-13');
+    expect(period.platform(settings).name).to.equal('debian-sarge');
   });
 
   it('follow the advice with recommended=on, but for what is given', () => {
-    const settings = resolveSettings(stack, 'current', { recommended: 'on', autoFailback: 'on' });
+    const settings = resolveSettings(stack, { recommended: 'on', autoFailback: 'on' });
     expect(settings).to.include({
       'heartbeat.dopd': true,
       'heartbeat.media': 'eth+serial',
       autoFailback: true,
     });
-    expect(resolveSettings(stack, 'current', settings)).to.deep.equal(settings);
-    expect(resolveSettings(stack, 'current', { recommended: 'off' })).to.deep.equal(
-      resolveSettings(stack, 'current', {}),
-    );
-    expect(resolveSettings(stack, 'period', { recommended: 'on' })['heartbeat.media']).to.equal('eth');
+    expect(resolveSettings(stack, settings)).to.deep.equal(settings);
+    expect(resolveSettings(stack, { recommended: 'off' })).to.deep.equal(resolveSettings(stack, {}));
+    expect(resolveSettings(period, { recommended: 'on' })['heartbeat.media']).to.equal('eth');
   });
 
   it('understand units and nested YAML', () => {
-    const settings = resolveSettings(stack, 'current', {
+    const settings = resolveSettings(stack, {
       keepalive: '500ms',
       drbd: { size: '1G', resyncRate: '20M' },
       nfs: { version: 4.1 },

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { execFileSync } from 'node:child_process';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { editionsOf } from '../../../lab/stack/editions.ts';
 import { stackNamed, stacks } from '../../../lab/cli/registry.ts';
 import { nodeNamed } from '../../../lab/machines/topology.ts';
 import { withRealDisks } from '../../../lab/vagrantfile/standalone/disks.ts';
@@ -56,7 +57,7 @@ describe('install_packages of a standalone cluster', () => {
     });
 
   it('refuses a helper machine instead of leaving it out', () => {
-    const usual = heartbeatSarge.topology('current');
+    const usual = heartbeatSarge.topology();
     const nodes = usual.nodes.map((each) =>
       each.name === 'sv02' ? { ...each, role: 'helper' as const } : each,
     );
@@ -153,7 +154,7 @@ describe('the scripts of a standalone cluster', () => {
         .join('');
 
     it(`of ${stack.name} are valid, and leave names, addresses and secrets to the Vagrantfile`, () => {
-      for (const edition of stack.editions)
+      for (const { edition } of editionsOf(stack))
         execFileSync('bash', ['-n'], { input: scripts(stack, edition, 'libvirt') });
       const text = scripts(stack, 'current', 'libvirt').replace(/^\w+\(\) \{$/gm, '');
       expect(text.match(/.*(?:nfs0[12]|sv0[12]|168\W+33|[0-9a-f]{32}).*/g)).to.equal(null);
@@ -172,13 +173,13 @@ describe('the scripts of a standalone cluster', () => {
 describe('the real disks of a standalone cluster', () => {
   it('differ in size, even if the loop devices do not', () => {
     const stack = stackNamed('heartbeat-sarge');
-    const settings = resolveSettings(stack, 'current', {});
+    const settings = resolveSettings(stack, {});
     const create = run(servers, 'Create', ['truncate -s 64M /a', 'truncate -s 64M /b', 'truncate -s 1M /c']);
     const plan = {
-      ...stack.plan('current', settings, { authkeys: 'x' }),
+      ...stack.plan(settings, { authkeys: 'x' }),
       sections: [{ title: '', steps: [create] }],
     };
-    const { topology } = withRealDisks(plan, stack.topology('current', settings));
+    const { topology } = withRealDisks(plan, stack.topology(settings));
     expect(nodeNamed(topology.nodes, 'nfs01').disks?.map(({ sizeMib }) => sizeMib)).to.deep.equal([
       64, 65, 8,
     ]);
@@ -189,7 +190,7 @@ describe('the Vagrantfile of a standalone cluster', () => {
   for (const stack of stacks)
     it(`of ${stack.name} has at most 100 lines of at most 130 characters`, () => {
       for (const provider of vagrantProviders)
-        for (const edition of stack.editions)
+        for (const { edition } of editionsOf(stack))
           for (const realDisks of new Set([false, edition === 'current'])) {
             const [{ text } = { text: '' }] = standaloneFiles(stack, edition, provider, { realDisks });
             expect(text.trimEnd().split('\n'), `${provider}, ${edition}`).to.have.length.within(30, 100);

@@ -48,7 +48,6 @@ describe('nightly.yaml', () => {
       'stacks: []\n',
       'stacks:\n  - a\n  - 5\n',
       'stacks:\n  - stack: a\n    label: Not It\n',
-      'stacks:\n  - stack: a\n    label: period\n',
       '\nbudget: soon\n',
       'notify: ftp://x\n',
       'accept: always\n',

@@ -9,7 +9,6 @@ import { exampleSummary } from '../../../fixtures/runs.ts';
 
 const cell = {
   stack: 'heartbeat-sarge',
-  edition: 'current' as const,
   label: null,
   scenario: 'hard-halt',
   all: { deadtime: 10 },

@@ -165,20 +165,17 @@ describe('the matrix of a night', () => {
 });
 
 describe('the name of a night’s lab', () => {
-  const lab = { stack: 'heartbeat-sarge', edition: 'current' as const, label: null };
+  const lab = { stack: 'heartbeat-sarge', label: null };
 
   it('says what it is', () => {
     expect(labNameOf(lab)).to.equal('night-heartbeat-sarge');
     expect(labNameOf({ ...lab, label: 'slow' })).to.equal('night-heartbeat-sarge--slow');
-    expect(labNameOf({ ...lab, edition: 'period' })).to.equal('night-heartbeat-sarge--period');
-    expect(variantNameOf({ ...lab, edition: 'period', label: 'slow' })).to.equal(
-      'heartbeat-sarge@period+slow',
-    );
+    expect(variantNameOf({ ...lab, label: 'slow' })).to.equal('heartbeat-sarge+slow');
   });
 
   it('is cut where it is too long, and still tells labs apart', () => {
     const names = ['a-long-label', 'a-long-label-too'].map((label) =>
-      labNameOf({ stack: 'heartbeat-etch-apache', edition: 'period', label }),
+      labNameOf({ stack: 'heartbeat-etch-apache', label }),
     );
     expect(new Set(names).size).to.equal(2);
     for (const name of names) expect(name).to.match(/^night-heartbeat-etch-apa-[0-9a-f]{6}$/);
@@ -186,8 +183,7 @@ describe('the name of a night’s lab', () => {
 
   it('can be that of a folder, whatever the stack and the label', () => {
     for (const { name } of stacks)
-      for (const edition of ['current', 'period'] as const)
-        for (const label of [null, 'x', 'a-label-of-twenty-ch'])
-          expect(labNameOf({ stack: name, edition, label })).to.match(/^[a-z0-9][a-z0-9-]{0,30}$/);
+      for (const label of [null, 'x', 'a-label-of-twenty-ch'])
+        expect(labNameOf({ stack: name, label })).to.match(/^[a-z0-9][a-z0-9-]{0,30}$/);
   });
 });

@@ -8,7 +8,7 @@ import { inFolder } from '../../cli/run-lab.ts';
 
 describe('the plan of a night', () => {
   const cell = exampleCell(stack.name, scenario.name, { repeats: 3 });
-  const cells = [{ cell, stack, scenario, settings: resolveSettings(stack, 'current', {}) }];
+  const cells = [{ cell, stack, scenario, settings: resolveSettings(stack, {}) }];
   const planned = (provider: Parameters<typeof planNight>[2], jobs: number, notes: string[] = []) =>
     inFolder((folder) => {
       const host = { home: folder, cache: folder, out: folder, jobs, listLabs: () => Promise.resolve([]) };

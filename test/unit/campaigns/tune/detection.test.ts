@@ -11,7 +11,7 @@ describe('the pause that a tuning promises', function () {
   const tools = storedTools(this, 'tune-detection');
   const twinOf = async (files: Files, set: Settings = {}) => {
     const { stack, settings, cluster: own } = await plannedTwin(tools, files, set);
-    const cluster = { stack, settings, edition: 'current' } as const;
+    const cluster = { stack, settings };
     const rules = detectionRulesOf(own);
     return {
       seconds: longestPauseSeconds(cluster),

@@ -82,7 +82,7 @@ function recordOf({ spec, scenario, trialAt }: RunRequest, world: World): RunRec
 /** Tunes the twin of examples/lost-locks, with calculated runs instead of real ones. */
 export async function tuneModel(tools: Tools, world: World): Promise<Tuning & { trials: string[] }> {
   const { stack, settings } = await plannedTwin(tools, filesOf('lost-locks'), world.set);
-  const original = { stack: { ...stack }, edition: 'current', settings } as LabSpec;
+  const original = { stack: { ...stack }, settings } as LabSpec;
   const trials: string[] = [];
   const runs: Runs = {
     measure: (request) => {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { jobsThatFit, type FreeResources } from '../../../../lab/campaigns/workers/room.ts';
 import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
 
-const clusters = [heartbeatSarge.topology('current')];
+const clusters = [heartbeatSarge.topology()];
 const virtual: FreeResources = {
   memoryMib: 64_000,
   diskMib: 100_000,

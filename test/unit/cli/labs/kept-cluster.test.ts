@@ -12,7 +12,7 @@ describe('a cluster that is kept after a run', () => {
   });
 
   it('is introduced with the commands that look at it and remove it', () => {
-    const text = keptClusterHelp({ name: 'mine', stack: heartbeatSarge, edition: 'current' });
+    const text = keptClusterHelp({ name: 'mine', stack: heartbeatSarge });
     for (const command of ['lab ssh nfs01 --name mine', 'lab logs --name mine', 'lab down mine --purge'])
       expect(text).to.contain(command);
   });

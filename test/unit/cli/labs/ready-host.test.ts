@@ -69,7 +69,7 @@ describe('a host that is not ready', () => {
           stack: name,
           edition: 'current',
           provider: 'qemu',
-          settings: buildSettingsOf(resolveSettings(heartbeatSarge, 'current', {})),
+          settings: buildSettingsOf(resolveSettings(heartbeatSarge, {})),
           createdAt: new Date().toISOString(),
           snapshot: 'healthy',
         });
@@ -78,7 +78,6 @@ describe('a host that is not ready', () => {
     });
 
   for (const [line, says] of [
-    ['up heartbeat-sarge --edition period --provider qemu', 'has no image of its operating system'],
     [
       'scenario hard-halt --stack heartbeat-sarge --provider libvirt --pcap',
       'does not support frame capture',

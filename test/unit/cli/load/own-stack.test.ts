@@ -28,19 +28,14 @@ const faulty: [string, string, RegExp][] = [
   ['a missing method', variant('health: undefined'), /\n {2}health: expected a function/],
   ['a typing error', variant('helth: () => []'), /unknown key 'helth'; did you mean health/],
   [
-    'a wrong edition',
-    variant("editions: ['curent']"),
-    /editions\[0\]: unknown value 'curent'; did you mean current/,
-  ],
-  [
     'a setting without schema',
-    variant("settings: [{ name: 'a', description: 'A', defaults: { current: 1, period: 1 } }]"),
+    variant("settings: [{ name: 'a', description: 'A', defaults: { current: 1 } }]"),
     /settings\[0\]\.schema: expected a zod schema/,
   ],
   [
     'a method that throws',
     variant("\n  plan: () => {\n    throw new Error('no plan');\n  }"),
-    /the current edition of mine is not valid:\n {2}plan\(\): no plan \(.*line 6\)/,
+    /the stack mine is not valid:\n {2}plan\(\): no plan \(.*line 6\)/,
   ],
   [
     'a step on an unknown node',

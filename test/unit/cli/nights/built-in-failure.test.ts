@@ -10,7 +10,7 @@ describe('the list of known failures applies', () => {
   const scenario = scenarioNamed('split-brain');
   const cell = exampleCell(stack.name, scenario.name);
   const withSettings = (overrides: object): PlannedCell => {
-    return { cell, stack, scenario, settings: resolveSettings(stack, 'current', overrides) };
+    return { cell, stack, scenario, settings: resolveSettings(stack, overrides) };
   };
   const planned = withSettings({});
 
@@ -19,7 +19,7 @@ describe('the list of known failures applies', () => {
     expect(builtInFailureOf(withSettings({ deadtime: 10 }))).to.equal(builtInFailureOf(planned));
   });
 
-  it('to no other settings or edition', () => {
+  it('to no other settings', () => {
     for (const overrides of [
       { deadtime: 11 },
       { system: 'debian-13' },
@@ -27,7 +27,6 @@ describe('the list of known failures applies', () => {
       { load: 'stream' },
     ])
       expect(builtInFailureOf(withSettings(overrides)), JSON.stringify(overrides)).to.equal(undefined);
-    expect(builtInFailureOf({ ...planned, cell: { ...cell, edition: 'period' } })).to.equal(undefined);
   });
 
   it("not to a user's stack or scenario with a built-in name", () => {

@@ -43,7 +43,7 @@ function contextIn(cwd: string): { context: CliContext; told: () => string } {
   return { context, told: stderr.text };
 }
 
-const deadtime5 = resolveSettings(heartbeatSarge, 'current', { deadtime: 5 });
+const deadtime5 = resolveSettings(heartbeatSarge, { deadtime: 5 });
 const blow = { seed: 7, run: 3, of: 5, heartbeatIntervalMs: 2000, waitMs: 5 };
 
 async function withRuns(runs: Partial<RunRecord>[], work: (folder: string) => Promise<void>): Promise<void> {

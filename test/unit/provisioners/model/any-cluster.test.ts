@@ -15,7 +15,7 @@ import { nic, node, volumeOf } from '../../../../provisioners/parts/cluster/mach
 import { heartbeat } from '../../../../provisioners/parts/heartbeat/manager.ts';
 import { nfsService } from '../../../../provisioners/parts/nfs/service.ts';
 
-const settings = resolveSettings(heartbeatSarge, 'current', {});
+const settings = resolveSettings(heartbeatSarge, {});
 const roles = { a: 'server', b: 'server', c: 'server', arbiter: 'helper', sv01: 'client' } as const;
 const topology = Topology.parse({
   domain: 'example.org',

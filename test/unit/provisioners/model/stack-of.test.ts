@@ -40,8 +40,8 @@ describe('stackOf', function () {
       const file = join(folder, 'mine.ts');
       await writeFile(file, described);
       const stack = await loadStack(file);
-      const settings = resolveSettings(stack, 'current', { deadtime: 20 });
-      expect(stack.plan('current', settings, {})).to.include({ stack: 'mine', title: 'My plan' });
+      const settings = resolveSettings(stack, { deadtime: 20 });
+      expect(stack.plan(settings, {})).to.include({ stack: 'mine', title: 'My plan' });
       expect(stack.manager(settings).detectionMs).to.equal(20_000);
     }));
 });

@@ -39,7 +39,7 @@ describe('fencing in a twin', function () {
 
   it('does not count on a login to a dead server', async () => {
     const { stack, settings } = await twin(withAgent('ssh'));
-    const levelsOf = (victim: string) => stack.faultTargets('current', settings)?.fenceLevels?.(victim);
+    const levelsOf = (victim: string) => stack.faultTargets(settings).fenceLevels?.(victim);
     expect([levelsOf('nfs1'), levelsOf('nfs2')]).to.deep.equal([
       [],
       [{ devices: ['power-nfs2'], waitMs: 3000 }],

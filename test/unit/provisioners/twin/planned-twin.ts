@@ -19,8 +19,8 @@ export async function plannedTwin(tools: Tools, files: Files, set: Settings = {}
   const cluster = await readCluster(await collect(path), tools);
   const own = parseConfig(files['lab.yaml'] ?? '');
   const stack = await twinFrom({ cluster, own, config: parseConfig(''), tools }, path, dirname(path));
-  const settings = resolveSettings(stack, 'current', set);
-  const plan = stack.plan('current', settings, { authkeys: 'x' });
+  const settings = resolveSettings(stack, set);
+  const plan = stack.plan(settings, { authkeys: 'x' });
   const steps = plan.sections.flatMap((section) => section.steps);
   const written = steps.filter((step) => step.kind === 'file');
   return {

@@ -9,7 +9,7 @@ import { pacemakerNfs } from '../../../../provisioners/pacemaker-nfs.ts';
 const lost = { cause: 'node-lost', from: 'nfs01', to: 'nfs02', emulated: false } as const;
 
 function budgetFor(stack: Stack, seconds: Record<string, number>): number {
-  const settings = resolveSettings(stack, 'current', {});
+  const settings = resolveSettings(stack, {});
   const phases = Object.entries(seconds).map(
     ([name, each]) => ({ name, seconds: each, includes: [] }) as unknown as Phase,
   );

@@ -11,7 +11,7 @@ import { fakeStack, heardProgress } from '../../../fakes/stack.ts';
 const servers = ['nfs01', 'nfs02'];
 const never = new AbortController().signal;
 const planOf = (...steps: PlanStep[]): Plan => ({
-  ...fakeStack().plan('current', {}, {}),
+  ...fakeStack().plan({}, {}),
   sections: [{ title: 'DRBD', steps }],
 });
 const run = (title: string, command: string, nodes = servers): PlanStep => ({

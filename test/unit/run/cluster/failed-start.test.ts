@@ -19,7 +19,7 @@ const serviceRuns = (hopeless?: Hopeless, timeoutMs = 20_000): PlanStep =>
 async function start(step: PlanStep, shell: FakeShell, before: PlanStep[] = []) {
   const fake = fakeLab(shell);
   const plan = {
-    ...fakeStack().plan('current', {}, {}),
+    ...fakeStack().plan({}, {}),
     sections: [{ title: 'a', steps: [...before, step] }],
   };
   const { spec, remove } = fakeSpec(fake.lab, fakeStack({ plan: () => plan, logFiles: ['/var/log/syslog'] }));

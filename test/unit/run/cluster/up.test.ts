@@ -68,7 +68,7 @@ describe('bringing a lab up', () => {
       {
         name: 'deadtime',
         description: 'd',
-        defaults: { current: 10, period: 10 },
+        defaults: { current: 10 },
         schema: z.coerce.number(),
       },
     ];
@@ -153,8 +153,8 @@ describe('bringing a lab up', () => {
     });
     const upWith = async (command: string, title: string, settings = {}) => {
       const step = { kind: 'run' as const, title, nodes: [], commands: [command], timeoutMs: 1000 };
-      const plan: Stack['plan'] = (edition, given, secrets) => ({
-        ...spec.stack.plan(edition, given, secrets),
+      const plan: Stack['plan'] = (given, secrets) => ({
+        ...spec.stack.plan(given, secrets),
         settings: given,
         sections: [{ title, steps: [step] }],
       });
@@ -416,7 +416,7 @@ describe('bringing a lab up', () => {
       timeoutMs: 1000,
     } as const;
     const plan = () => ({
-      ...fakeStack().plan('current', {}, {}),
+      ...fakeStack().plan({}, {}),
       sections: [{ title: 'a', steps: [step] }],
     });
     const provider = {
@@ -429,12 +429,6 @@ describe('bringing a lab up', () => {
     await failureOf(up({ keepsFailedStart: true }));
     expect(asked.at(-1)).to.equal('up');
     expect(await attach(spec, controller.signal)).to.equal(fake.lab);
-  });
-
-  it('refuses an edition that no image exists for', async () => {
-    const { up, asked } = await rig({ known: false, stack: { editions: [] } });
-    expect(await failureOf(up())).to.be.instanceOf(HostError);
-    expect(asked).to.deep.equal([]);
   });
 
   it('refuses settings that need what the provider cannot do, before anything is asked of it', async () => {

@@ -75,7 +75,6 @@ describe('what a window is predicted from', () => {
 
   for (const [what, change] of [
     ['another stack', { stack: 'pacemaker-centos7' }],
-    ['another edition', { edition: 'period' }],
     ['another scenario', { scenario: 'link-flap' }],
     ['another file with the same name', { title: 'The standby reboots' }],
     ['another file with the same name and title', { faults: [] }],

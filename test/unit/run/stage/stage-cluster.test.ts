@@ -47,12 +47,8 @@ describe('the cluster on the stage', () => {
     for (const clean of cleanups.splice(0)) clean();
   });
 
-  it('names what faults can act on, if the stack defines it', () => {
+  it('names what faults can act on', () => {
     expect(rig({ faultTargets: () => fakeTargets }).cluster.faultTargets()).to.equal(fakeTargets);
-    expect(() => rig({ faultTargets: () => undefined }).cluster.faultTargets()).to.throw(
-      UsageError,
-      'the current edition of fake-stack does not define',
-    );
   });
 
   it('knows the NICs of a node on a network', () => {

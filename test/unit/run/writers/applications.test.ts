@@ -58,7 +58,7 @@ function applications(given: Settings) {
       stop: () => (child.stdin.end(), ended),
     });
   };
-  const settings = resolveSettings(heartbeatSarge, 'current', given);
+  const settings = resolveSettings(heartbeatSarge, given);
   const workload = { kind: 'nfs-append' as const, directory: root, intervalMs: 100 };
   const services = () => [{ ...heartbeatSarge.services(settings)[0], workload }] as const;
   const topology = { ...fakeTopology, nodes: fakeTopology.nodes.slice(0, 1) };

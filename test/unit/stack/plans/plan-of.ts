@@ -1,3 +1,4 @@
+import { blueprintOf } from '../../../../lab/stack/editions.ts';
 import type { Edition, Plan } from '../../../../lab/stack/plans/plan.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import type { Stack } from '../../../../lab/stack.ts';
@@ -9,9 +10,8 @@ export function planOf(
   overrides: Record<string, unknown> = {},
   stack: Stack = heartbeatSarge,
 ): Plan {
-  return stack.plan(edition, resolveSettings(stack, edition, overrides), {
-    authkeys: 'c0ffee5ec2e7',
-  });
+  const blueprint = blueprintOf(stack, edition);
+  return blueprint.plan(resolveSettings(blueprint, overrides), { authkeys: 'c0ffee5ec2e7' });
 }
 
 /** Content of a file of the plan. */

@@ -8,7 +8,7 @@ const withLine = { 'heartbeat.media': 'eth+serial' };
 describe('a serial line for heartbeat', () => {
   it('delays detection by the way of one heartbeat, and only where there is one', () => {
     const terms = (overrides: Record<string, string>): unknown =>
-      serialLineTimers(resolveSettings(heartbeatSarge, 'current', overrides), 9600).map(
+      serialLineTimers(resolveSettings(heartbeatSarge, overrides), 9600).map(
         (term) => `${term.name} ${term.mostSeconds.toFixed(3)}`,
       );
     expect(terms(withLine)).to.deep.equal(['serial line 0.208']);

@@ -65,7 +65,7 @@ describe('a heartbeat that restarts itself', () => {
     it(`is no ended service for systemd, which has read so before it starts (${stack.name})`, () => {
       const secrets = Object.fromEntries(stack.secretNames.map((name) => [name, 'secret']));
       const steps = stack
-        .plan('current', resolveSettings(stack, 'current', {}), secrets)
+        .plan(resolveSettings(stack, {}), secrets)
         .sections.flatMap((section) => section.steps);
       const dropIn = steps.findIndex(
         (step) => step.kind === 'file' && step.path === '/etc/systemd/system/heartbeat.service.d/lab.conf',

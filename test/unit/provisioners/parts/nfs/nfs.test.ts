@@ -77,9 +77,7 @@ describe('an NFS server that moves', () => {
     it(`runs without fsidd, which would keep the device of ${stack.name} busy on Debian 13`, () => {
       const planOn = (system: string): string => {
         const secrets = Object.fromEntries(stack.secretNames.map((name) => [name, 'x']));
-        return JSON.stringify(
-          stack.plan('current', resolveSettings(stack, 'current', { system }), secrets).sections,
-        );
+        return JSON.stringify(stack.plan(resolveSettings(stack, { system }), secrets).sections);
       };
       expect(planOn('debian-13')).to.match(/systemctl disable [^"]*fsidd\.service/);
       expect(planOn('debian-12')).not.to.contain('fsidd');
