@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { Fault, FaultTimeLimits } from '../fault.ts';
+import { guestScript } from '../util/programs/guest-program.ts';
 import { shellQuote } from '../util/programs/shell-quote.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
@@ -28,14 +29,10 @@ export function diskFull(mountPoint: string, limits?: FaultTimeLimits): Fault {
       effects: { disk: 'full', blocksClients: true },
       id: `disk-full-${crc32(mountPoint).toString(16)}`,
       outlastsBoot: true,
-      // Allocates ever smaller pieces, until not even one block of 4 KiB is free.
-      inject: [
-        `mountpoint ${shellQuote(mountPoint)} >&2`,
-        'at=0; piece=67108864',
-        'while [ $piece -ge 4096 ]; do',
-        `  if fallocate -o $at -l $piece ${file} 2>/dev/null; then at=$((at + piece)); else piece=$((piece / 2)); fi`,
-        'done',
-      ].join('\n'),
+      inject: guestScript(new URL('fill-disk.sh', import.meta.url), {
+        mountPoint: shellQuote(mountPoint),
+        file,
+      }),
       heal: `rm -f ${file} ${testFile}`,
       proven: {
         until: `writes to ${mountPoint} to fail`,

@@ -1,6 +1,7 @@
 import type { WriterData } from '../../lab/probe.ts';
 import type { ReadBackResult } from '../../lab/stack.ts';
 import { LabError, messageOf } from '../../lab/util/errors.ts';
+import { guestScript } from '../../lab/util/programs/guest-program.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { parseProcDrbd } from '../parts/cluster/drbd.ts';
 import type { Reachable, ReplicaReader } from './cluster-model.ts';
@@ -147,14 +148,11 @@ export async function withFsfreeze<T>(
   }
 }
 
-/** Room for the changes that mounting a snapshot makes, mainly by replaying the journal. */
-const copyOnWriteMib = 64;
-
 /**
  * Runs a script on a snapshot (dm-snapshot) of a server's replica, and returns what it prints. The script
  * starts in the root of the file system, if there is one, and finds the device in `$snapshot`. The journal is
  * replayed on the snapshot, as it would be in a takeover; the replica is not modified. The active server's
- * file system must be frozen. Temporary files are in memory, because the root file system may be full.
+ * file system must be frozen.
  */
 export async function runOnReplicaCopy(
   lab: Reachable,
@@ -163,18 +161,9 @@ export async function runOnReplicaCopy(
   script: string,
   signal: AbortSignal,
 ): Promise<string> {
-  const offset = dataOffsetMib === undefined ? '' : ` -o ${dataOffsetMib}MiB`;
+  const image = dataOffsetMib === undefined ? dataImage : `-o ${dataOffsetMib}MiB ${dataImage}`;
   const command = [
-    'set -e',
-    'name=lab-replica-$$; snapshot=/dev/mapper/$name; original=; changes=; file=',
-    'export TMPDIR=/dev/shm; folder=$(mktemp -d)',
-    `trap 'cd /; umount "$folder" 2>/dev/null || :; dmsetup remove --retry $name 2>/dev/null || :; for loop in $original $changes; do losetup -d $loop; done; rm -f "$file"; rmdir "$folder"' EXIT`,
-    `original=$(losetup -f --show -r${offset} ${dataImage})`,
-    'file=$(mktemp)',
-    `truncate -s ${copyOnWriteMib}M "$file"`,
-    'changes=$(losetup -f --show "$file")',
-    'rm "$file"',
-    'dmsetup create $name --table "0 $(blockdev --getsz $original) snapshot $original $changes N 8"',
+    guestScript(new URL('snapshot-replica.sh', import.meta.url), { image }),
     ...(snapshotMountOptions === undefined
       ? []
       : [`mount ${snapshotMountOptions} $snapshot "$folder"`, 'cd "$folder"']),

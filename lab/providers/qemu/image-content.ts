@@ -1,5 +1,5 @@
 import { commandPort } from '../../machines/commands/protocol.ts';
-import { guestCommands, guestProgram } from '../../util/programs/guest-program.ts';
+import { guestScript, guestProgram } from '../../util/programs/guest-program.ts';
 
 /**
  * Volume label of the image's file system (16 bytes at most), by which a box finds its root on any
@@ -122,10 +122,10 @@ export function guestSetup(): string {
     ...bootCode,
     quietSystem: quietSystem(),
   };
-  return `${guestCommands(new URL('image-setup.sh', import.meta.url), values).join('\n')}\n`;
+  return `${guestScript(new URL('image-setup.sh', import.meta.url), values)}\n`;
 }
 
 /** Returns the commands that disable services that would interfere with provisioning or measurements. */
 export function quietSystem(): string {
-  return guestCommands(new URL('quiet-system.sh', import.meta.url)).join('\n');
+  return guestScript(new URL('quiet-system.sh', import.meta.url));
 }

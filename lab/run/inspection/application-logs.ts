@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { guestCommands } from '../../util/programs/guest-program.ts';
+import { guestScript } from '../../util/programs/guest-program.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
 import { outputOf, type InspectedMachine } from './replies.ts';
@@ -19,8 +19,7 @@ export const noApplicationLogs = (): ApplicationLogs => ({ sizes: {}, lines: {} 
 const maxBytes = 32_768;
 const maxLineLength = 500;
 
-const script = (file: string): string =>
-  guestCommands(new URL(file, import.meta.url), { maxBytes }).join('\n');
+const script = (file: string): string => guestScript(new URL(file, import.meta.url), { maxBytes });
 
 interface ReadOptions {
   /** The files to read. Default: the log files that lab finds. */

@@ -1,5 +1,5 @@
 import type { Topic } from '../../results/cluster/inspection.ts';
-import { guestCommands, guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
+import { guestScript, guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /**
@@ -19,7 +19,7 @@ export type Questions = Partial<Record<Topic, Question>>;
  */
 export type FilesSince = number | 'now' | undefined;
 
-const script = (file: string): string => guestCommands(new URL(file, import.meta.url)).join('\n');
+const script = (file: string): string => guestScript(new URL(file, import.meta.url));
 const fail = (reason: string): string => `{ echo ${shellQuote(reason)} >&2; exit 1; }`;
 const isRoot = '[ "$(id -u)" = 0 ]';
 /** ss names the programs of other users only to root. */

@@ -32,6 +32,11 @@ export function guestCommands(file: URL, values?: Readonly<Record<string, string
   return lines.filter((line) => !line.startsWith('#'));
 }
 
+/** Like `guestCommands`, as one text. */
+export function guestScript(file: URL, values?: Readonly<Record<string, string | number>>): string {
+  return guestCommands(file, values).join('\n');
+}
+
 /** Returns the shell command that runs a Perl program with these arguments. */
 export function perlCommand(program: string, ...args: readonly (string | number)[]): string {
   return ['perl', '-e', program, '--', ...args].map((word) => shellQuote(String(word))).join(' ');

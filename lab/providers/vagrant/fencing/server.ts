@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { createFenceQueue, type SwitchPower } from '../../../machines/fabric/fence-channel.ts';
 import { fenceDevice } from '../../../machines/fabric/fencing.ts';
@@ -7,23 +6,13 @@ import { hostClock } from '../../../util/time/lab-clock.ts';
 import { pause } from '../../../util/time/wait.ts';
 import { hasPower, type Hypervisor } from '../hypervisor.ts';
 import type { FenceEvent, FenceConfig } from './files.ts';
+import { guestScript } from '../../../util/programs/guest-program.ts';
 
 type Server = FenceConfig['servers'][number];
 
-/**
- * A shell command that makes the fence device a symlink to this SSH session's terminal, so that the fence
- * agent talks to the host. An old session may end after a new one has begun, so each session removes only its
- * own link.
- */
-export const fenceTerminalCommand = [
-  'stty raw -echo',
-  'own=$(tty)',
-  `trap '[ "$(readlink ${fenceDevice})" != "$own" ] || rm ${fenceDevice}' EXIT`,
-  "trap 'exit' HUP",
-  `mkdir -p ${posix.dirname(fenceDevice)}`,
-  `ln -sfn "$own" ${fenceDevice}`,
-  'sleep infinity',
-].join('; ');
+export const fenceTerminalCommand = guestScript(new URL('terminal.sh', import.meta.url), {
+  device: fenceDevice,
+});
 
 const maxHypervisorSilenceMs = 120_000;
 
