@@ -1,5 +1,4 @@
 import type { CommandUnknownOpts, Help, Option } from '@commander-js/extra-typings';
-import type { Examples } from './program.ts';
 
 /** The summary of every command, under the headings of `lab --help`. */
 export const commandGroups: Readonly<Record<string, Record<string, string>>> = {
@@ -42,7 +41,7 @@ export const commandGroups: Readonly<Record<string, Record<string, string>>> = {
   },
 };
 
-export function examplesText(examples: Examples): string {
+export function examplesText(examples: readonly (readonly [command: string, meaning: string])[]): string {
   return `\nExamples:\n${columns(examples)}`;
 }
 

@@ -3,7 +3,7 @@ import { Application } from './clients/applications.ts';
 import { ClusterFacts, phaseTimerFields } from './cluster/cluster-facts.ts';
 import { Inspections } from './cluster/inspection.ts';
 import { ownClientWorkload } from './clients/own-client.ts';
-import { Samples } from './clients/stall.ts';
+import { FailingStretch, Samples } from './clients/stall.ts';
 import { TimelineEvent } from './events/timeline.ts';
 import { Proviso, TwinFacts } from './cluster/twin-facts.ts';
 import { highest } from './figures.ts';
@@ -158,14 +158,7 @@ export const ClientResult = z.strictObject({
   /** Like `lost`, but for writes that were found altered. */
   damaged: z.int().nonnegative().nullable(),
   /** Periods in which writes failed instead of waiting. */
-  failing: z.array(
-    z.strictObject({
-      startMs: z.number(),
-      endMs: z.number(),
-      error: z.string(),
-      operations: z.int().positive(),
-    }),
-  ),
+  failing: z.array(FailingStretch),
   readBacks: z.array(ReadBack),
   samples: Samples,
   /** Restarts of the writer after a boot of the client, each with the index of the next write. */

@@ -9,18 +9,8 @@ const root = join(import.meta.dirname, '..', '..');
 /** These files are part of a cycle if imports of types count. The list may only shrink. */
 const knownInTypeCycles = [
   'lab/cli/commands/nightly.ts',
-  'lab/cli/help.ts',
   'lab/cli/nights/night-list.ts',
   'lab/cli/nights/night-request.ts',
-  'lab/cli/program.ts',
-  'lab/machines/fabric/delay-line.ts',
-  'lab/machines/fabric/path.ts',
-  'lab/machines/fabric/port.ts',
-  'lab/machines/fabric/rules.ts',
-  'lab/machines/fabric/switch.ts',
-  'lab/results/clients/applications.ts',
-  'lab/results/record.ts',
-  'lab/results/clients/stall.ts',
   'provisioners/twin/helpers.ts',
   'provisioners/twin/layout.ts',
   'provisioners/twin/networks.ts',

@@ -1,6 +1,6 @@
 import { labClock } from '../../util/time/lab-clock.ts';
-import { dropRuleOf, passesAtOnce, refreshRules, type Path } from './path.ts';
-import { maxQueueBytes, type Port } from './port.ts';
+import { dropRuleOf, passesAtOnce, refreshRules } from './path.ts';
+import { maxQueueBytes, type Path, type Port } from './port.ts';
 
 /** Delayed frames, and the timer that releases them. Node's timers are accurate to about 1 ms. */
 export interface DelayLine {

@@ -1,24 +1,4 @@
-import type { Port } from './port.ts';
-import type { RuleState } from './rules.ts';
-
-/** One direction between two ports, with the rules that apply to its frames. */
-export interface Path {
-  readonly from: Port;
-  readonly to: Port;
-  /** The segment's `rulesVersion` at the time when `steps` was computed. */
-  version: number;
-  /** In the order in which they apply: drop, loss, rate, delay. */
-  steps: Step[];
-  /** When the last queued frame leaves. No later frame leaves before this time, so frames stay in order. */
-  lastReleaseMs: number;
-  waiting: { bytes: Buffer; releaseMs: number }[];
-}
-
-interface Step {
-  rule: RuleState;
-  /** For a rate rule: the link is busy with earlier frames until this time. */
-  busyUntilMs: number;
-}
+import type { Path, Port, RuleState } from './port.ts';
 
 /** What `admit` returns for a frame that a rule drops. */
 export const refused = -1;

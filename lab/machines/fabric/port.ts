@@ -1,6 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { Path } from './path.ts';
-import type { RuleState } from './rules.ts';
+import type { NetworkRule } from './network.ts';
 
 /**
  * Called with every frame that a node sends, at bytes [start, end) of the chunk, before any rule is applied.
@@ -54,6 +53,38 @@ export interface Port {
   spanEnd: number;
   /** The room that is left in the queue to the node. It is recalculated after each `flush`. */
   budgetBytes: number;
+}
+
+/** One direction between two ports, with the rules that apply to its frames. */
+export interface Path {
+  readonly from: Port;
+  readonly to: Port;
+  /** The segment's `rulesVersion` at the time when `steps` was computed. */
+  version: number;
+  /** In the order in which they apply: drop, loss, rate, delay. */
+  steps: RuleOnPath[];
+  /** When the last queued frame leaves. No later frame leaves before this time, so frames stay in order. */
+  lastReleaseMs: number;
+  waiting: { bytes: Buffer; releaseMs: number }[];
+}
+
+interface RuleOnPath {
+  rule: RuleState;
+  /** For a rate rule: the link is busy with earlier frames until this time. */
+  busyUntilMs: number;
+}
+
+/** A rule in force. */
+export interface RuleState extends NetworkRule {
+  readonly id: string;
+  readonly endsAtMs: number;
+  /**
+   * How many frames the rule dropped, delayed or rate-limited. A frame with several receivers counts once for
+   * each.
+   */
+  hits: number;
+  /** Cancels the timer that ends the rule. */
+  readonly cancel: () => void;
 }
 
 /**

@@ -6,19 +6,6 @@ import { sendDueFrames } from './delay-line.ts';
 import type { Segment } from './port.ts';
 import type { Switch } from './switch.ts';
 
-/** A rule in force. */
-export interface RuleState extends NetworkRule {
-  readonly id: string;
-  readonly endsAtMs: number;
-  /**
-   * How many frames the rule dropped, delayed or rate-limited. A frame with several receivers counts once for
-   * each.
-   */
-  hits: number;
-  /** Cancels the timer that ends the rule. */
-  readonly cancel: () => void;
-}
-
 /** @throws UsageError for an unknown network, suggesting similar names */
 export function segmentNamed(fabric: Switch, network: string): Segment {
   const segment = fabric.segments.get(network);

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { highest } from '../figures.ts';
-import type { ClientResult } from '../record.ts';
 
 /**
  * Every write of a client, in the order in which they were due. The latency of a write is
@@ -80,7 +79,13 @@ export function longestStall(
   return longest && { seconds: Math.round(longest.endMs - longest.startMs) / 1000, ...longest };
 }
 
-type FailingStretch = ClientResult['failing'][number];
+export const FailingStretch = z.strictObject({
+  startMs: z.number(),
+  endMs: z.number(),
+  error: z.string(),
+  operations: z.int().positive(),
+});
+export type FailingStretch = z.infer<typeof FailingStretch>;
 
 /** Returns the series of consecutive failed operations with the same errno, in order of time. */
 export function failingStretches(samples: readonly Sample[]): FailingStretch[] {
