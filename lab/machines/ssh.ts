@@ -34,16 +34,10 @@ const fastAlgorithms = {
   cipher: ['aes128-gcm@openssh.com', 'aes128-ctr', 'chacha20-poly1305@openssh.com'],
 };
 
-/**
- * A fresh ed25519 key pair in OpenSSH format. About one in 300 private keys from ssh2 1.17 (10 of 3000 in a
- * test) cannot be parsed by ssh2 itself; such a pair is discarded.
- */
+/** Returns a fresh ed25519 key pair in OpenSSH format. */
 export function generateKeyPair(comment: string): { privateKey: string; publicKey: string } {
-  for (let attempt = 0; attempt < 10; attempt++) {
-    const { private: privateKey, public: publicKey } = ssh2.utils.generateKeyPairSync('ed25519', { comment });
-    if (!(ssh2.utils.parseKey(privateKey) instanceof Error)) return { privateKey, publicKey };
-  }
-  throw new InfrastructureError('could not generate a valid SSH key pair');
+  const pair = ssh2.utils.generateKeyPairSync('ed25519', { comment });
+  return { privateKey: pair.private, publicKey: pair.public };
 }
 
 /**

@@ -1,3 +1,4 @@
+import { studentt } from 'jstat';
 import { gammaln, mean, variance } from 'simple-statistics';
 
 /**
@@ -18,26 +19,6 @@ export function fisherHigher(
 
 function logBinomial(of: number, chosen: number): number {
   return gammaln(of + 1) - gammaln(chosen + 1) - gammaln(of - chosen + 1);
-}
-
-/**
- * The probability that Student's t is at least this high (Abramowitz and Stegun, 26.7.3 and 26.7.4). The
- * package simple-statistics provides only the statistic, without a distribution.
- */
-export function studentHigher(t: number, degrees: number): number {
-  const angle = Math.atan2(Math.abs(t), Math.sqrt(degrees));
-  const sin = Math.sin(angle);
-  const cos = Math.cos(angle);
-  const odd = degrees % 2 === 1;
-  let term = odd ? cos : 1;
-  let sum = degrees === 1 ? 0 : term;
-  for (let k = odd ? 3 : 2; k <= degrees - 2; k += 2) {
-    term *= ((k - 1) / k) * cos ** 2;
-    sum += term;
-  }
-  const within = odd ? (2 / Math.PI) * (angle + sin * sum) : sin * sum;
-  const tail = Math.max(0, (1 - within) / 2);
-  return t >= 0 ? tail : 1 - tail;
 }
 
 /** The variance of a cell's stalls on a logarithmic scale (see `logScaled`), with its degrees of freedom. */
@@ -92,5 +73,5 @@ export function spreadTest(
   const assumed = Math.max(minVariance, (own.variance * own.degrees + all.variance * borrowed) / degrees);
   const difference = mean(first.map(logScaled)) - mean(second.map(logScaled));
   const t = difference / Math.sqrt(assumed * (1 / first.length + 1 / second.length));
-  return { higher: studentHigher(t, degrees), lower: studentHigher(-t, degrees) };
+  return { higher: studentt.sf(t, degrees), lower: studentt.sf(-t, degrees) };
 }
