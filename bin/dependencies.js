@@ -1,20 +1,9 @@
 import { spawn, spawnSync } from 'node:child_process';
-import {
-  closeSync,
-  existsSync,
-  linkSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  statSync,
-  unlinkSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 
-// Runs before anything is installed: nothing but Node's own modules.
+// Runs before anything is installed, and must get as far as the check of the version on any Node. So it imports no
+// npm package, and has no new syntax.
 
 export const minimumNode = 26;
 
@@ -35,14 +24,13 @@ export function nodeIsNewEnough(version) {
  */
 export async function ensureDependencies(packageFolder, { withDevelopment }) {
   if (reasonToInstall(packageFolder, withDevelopment) === undefined) return undefined;
-  const lockFile = join(packageFolder, '.install.lock');
-  let release;
+  let lock;
   try {
-    release = await takeLock(lockFile);
+    lock = await takeLock(join(packageFolder, '.install.lock'));
   } catch (error) {
     return {
       message: `cannot install npm packages in ${packageFolder}: ${error.message}`,
-      hint: 'make the folder writable, or wait until the other installation has finished',
+      hint: "make the folder writable, wait until the other installation has finished, or run 'npm ci' there",
       exitCode: 69,
     };
   }
@@ -50,7 +38,7 @@ export async function ensureDependencies(packageFolder, { withDevelopment }) {
     const reason = reasonToInstall(packageFolder, withDevelopment);
     return reason === undefined ? undefined : await install(packageFolder, withDevelopment, reason);
   } finally {
-    release();
+    await lock.release();
   }
 }
 
@@ -81,84 +69,12 @@ function readPackages(file) {
   }
 }
 
-/**
- * Waits its turn, bounded. The lock is a file with the holder's pid; that of a dead process is taken over.
- */
-async function takeLock(lockFile) {
-  const mine = `${lockFile}.${String(process.pid)}`;
-  writeFileSync(mine, `${String(process.pid)}\n`);
-  try {
-    const deadline = performance.now() + waitTimeoutMs;
-    let told = false;
-    for (;;) {
-      try {
-        utimesSync(mine, new Date(), new Date());
-        linkSync(mine, lockFile);
-        return () => {
-          removeIfThere(lockFile);
-        };
-      } catch (error) {
-        if (error.code !== 'EEXIST') throw error;
-      }
-      const holder = holderOf(lockFile);
-      if (holder !== undefined && (!isAlive(holder) || isExpired(lockFile))) {
-        takeAway(lockFile, holder);
-        continue;
-      }
-      if (performance.now() > deadline)
-        throw new Error(`process ${String(holder)} has held ${lockFile} for more than 16 minutes`);
-      if (!told && holder !== undefined)
-        process.stderr.write(`lab: process ${String(holder)} is installing npm packages; waiting for it\n`);
-      told ||= holder !== undefined;
-      await sleep(200);
-    }
-  } finally {
-    removeIfThere(mine);
-  }
-}
-
-function holderOf(lockFile) {
-  try {
-    return Number(readFileSync(lockFile, 'utf8'));
-  } catch {
-    return undefined;
-  }
-}
-
-/** Removes the lock of a dead holder, and puts it back when a live one had taken it in the meantime. */
-function takeAway(lockFile, deadHolder) {
-  const aside = `${lockFile}.stale.${String(process.pid)}`;
-  try {
-    renameSync(lockFile, aside);
-    if (holderOf(aside) !== deadHolder) linkSync(aside, lockFile);
-  } catch (error) {
-    if (error.code !== 'ENOENT' && error.code !== 'EEXIST') throw error;
-  } finally {
-    removeIfThere(aside);
-  }
-}
-
-/** No installation lasts this long, so the id in the lock now belongs to another process. */
-function isExpired(lockFile) {
-  const takenMs = statSync(lockFile, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
-  return Date.now() - takenMs > waitTimeoutMs;
-}
-
-function isAlive(pid) {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return error.code === 'EPERM';
-  }
-}
-
-function removeIfThere(file) {
-  try {
-    unlinkSync(file);
-  } catch (error) {
-    if (error.code !== 'ENOENT') throw error;
-  }
+/** Only a checkout installs packages, and it has the sources, which Node runs without a compiler. */
+async function takeLock(file) {
+  const { holdLock, lockPurpose } = await import('../lab/util/files/file-lock.ts');
+  const other = await lockPurpose(file);
+  if (other !== undefined) process.stderr.write(`lab: waiting for another process: ${other}\n`);
+  return await holdLock(file, 'installing npm packages', { waitMs: waitTimeoutMs });
 }
 
 async function install(packageFolder, withDevelopment, reason) {

@@ -1,6 +1,6 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import { setTimeout as pause } from 'node:timers/promises';
-import { InterruptedError, UsageError, exitCode, messageOf } from '../util/errors.ts';
+import { InterruptedError, UsageError, exitCode, firstError, messageOf } from '../util/errors.ts';
 import { asLabError } from '../util/files/file-errors.ts';
 import { createProgram, type CliContext } from './program.ts';
 import { printNote } from './output.ts';
@@ -85,7 +85,8 @@ export async function runCommandLine(
 }
 
 /** Returns the exit code. */
-function printError(error: unknown, context: CliContext, verbose: boolean): number {
+function printError(thrown: unknown, context: CliContext, verbose: boolean): number {
+  const error = firstError(thrown);
   if (error instanceof InterruptedError || (error instanceof Error && error.name === 'AbortError')) {
     printNote(context, 'interrupted');
     return exitCode.interrupted;
@@ -94,7 +95,7 @@ function printError(error: unknown, context: CliContext, verbose: boolean): numb
   const hint = known ? known.hint : 'this is a bug in lab; please report it with the output of --verbose';
   printNote(context, `error: ${messageOf(error)}`);
   if (hint !== undefined) printNote(context, `hint: ${hint}`);
-  if (verbose) printNote(context, stackTraceOf(error));
+  if (verbose) printNote(context, stackTraceOf(thrown));
   return known?.exitCode ?? exitCode.bug;
 }
 
@@ -112,6 +113,8 @@ function usageErrorOf(error: CommanderError, command = ''): UsageError {
 }
 
 function stackTraceOf(error: unknown): string {
+  if (error instanceof SuppressedError)
+    return `${stackTraceOf(error.suppressed)}\nthe clean-up failed too: ${stackTraceOf(error.error)}`;
   if (!(error instanceof Error)) return String(error);
   const trace = error.stack ?? error.message;
   return error.cause === undefined ? trace : `${trace}\ncaused by: ${stackTraceOf(error.cause)}`;

@@ -14,7 +14,7 @@ const Message = z.union([
   z.looseObject({ event: z.string(), data: z.unknown().optional() }),
 ]);
 
-export interface Qmp {
+export interface Qmp extends Disposable {
   /**
    * @throws InfrastructureError if QEMU refuses or its monitor is closed; TimeoutError after timeoutMs
    *   (default 10 000)
@@ -94,7 +94,8 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
     throw error;
   }
   const on: Qmp['on'] = (name, listener) => void events.on(`event ${name}`, listener);
-  return { command, event, on, ended, close: () => socket.destroy() };
+  const close = (): void => void socket.destroy();
+  return { command, event, on, ended, close, [Symbol.dispose]: close };
 }
 
 const Status = z.looseObject({ status: z.string() });

@@ -31,7 +31,7 @@ export interface Connection {
 const streamOpensWithinMs = 30_000;
 
 /** A machine with one persistent connection, which is reopened if it is lost. */
-export class RemoteMachine implements Machine {
+export class RemoteMachine implements Machine, Disposable {
   readonly name: string;
   readonly wallClock = new WallClock();
   readonly monotonicClock = new ClockTrack();
@@ -209,6 +209,10 @@ export class RemoteMachine implements Machine {
     this.connection = undefined;
     this.agent = undefined;
     held?.end();
+  }
+
+  [Symbol.dispose](): void {
+    this.disconnect();
   }
 
   setAway(reason: string | undefined): void {

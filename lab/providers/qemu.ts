@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { InfrastructureError, ignoring } from '../util/errors.ts';
-import { connectFabric, type FabricConnection } from '../machines/fabric/client.ts';
+import { connectFabric } from '../machines/fabric/client.ts';
 import { stopFabric } from '../machines/fabric/start.ts';
 import { deriveKeyPair } from '../machines/derived-key.ts';
 import { defaultHardware, hardwareFacts, withWanted } from './qemu/virtual-time/hardware.ts';
@@ -188,11 +188,10 @@ async function withPossibleFlushes(
  */
 async function startAll(place: LabPlace, signal: AbortSignal, start: () => Promise<void>): Promise<Lab> {
   let lab: Lab | undefined;
-  let clockConnection: FabricConnection | undefined;
+  using cleanup = new DisposableStack();
   try {
     await prepareRuntime(place);
-    clockConnection = await connectFabric(place.runtime);
-    await clockConnection.takePart(); // Join the virtual clock, if there is one.
+    await cleanup.use(await connectFabric(place.runtime)).takePart(); // Join the virtual clock, if there is one.
     await start();
     const opened = await openLab(place, { watch: true });
     lab = opened;
@@ -207,8 +206,6 @@ async function startAll(place: LabPlace, signal: AbortSignal, start: () => Promi
     lab?.close();
     await endRuntime(place.runtime);
     throw error;
-  } finally {
-    clockConnection?.close();
   }
 }
 

@@ -31,12 +31,8 @@ export function startFaultCommand(
   const output = openSync(outputFile, 'wx', 0o600);
   const startedMs = round(journal.nowMs());
   journal.note({ source: 'lab', kind: 'order', text, title: 'lab runs your command', command: text });
-  let child: ChildProcess;
-  try {
-    child = spawnCommand(words, access, output);
-  } finally {
-    closeSync(output);
-  }
+  using cleanup = new DisposableStack();
+  const child = spawnCommand(words, access, cleanup.adopt(output, closeSync));
   child.unref();
   const { pid } = child;
   // This is said now, because lab may be killed before it can print a report.

@@ -112,8 +112,14 @@ export function inQuotes(text: string): string {
   return `'${text.replaceAll(/\p{Cc}/gu, (each) => `\\x${each.charCodeAt(0).toString(16).padStart(2, '0')}`)}'`;
 }
 
+/** Returns the error that came first, if the clean-up of a `using` declaration has failed after it. */
+export function firstError(error: unknown): unknown {
+  return error instanceof SuppressedError ? firstError(error.suppressed) : error;
+}
+
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  const first = firstError(error);
+  return first instanceof Error ? first.message : String(first);
 }
 
 /** Returns the result of synchronous work, or undefined if it throws. */

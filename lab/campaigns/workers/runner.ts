@@ -4,7 +4,7 @@ import { emptyRecord } from '../../run/record/build-record.ts';
 import { saveRecord, type FinishedRun } from '../../run/record/save-record.ts';
 import type { runOnce, RunOptions } from '../../run/run-once.ts';
 import type { Scenario } from '../../scenario.ts';
-import { InterruptedError, LabError, UsageError, messageOf } from '../../util/errors.ts';
+import { InterruptedError, LabError, UsageError, firstError, messageOf } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 
 /** Executes the single runs of a campaign. The scheduler decides when. */
@@ -36,7 +36,8 @@ export async function runUnattended(
     await runner.ready(spec, progress);
     return await runner.run(spec, scenario, options);
   };
-  const finished = await attempt().catch(async (error: unknown) => {
+  const finished = await attempt().catch(async (thrown: unknown) => {
+    const error = firstError(thrown);
     if (signal.aborted || error instanceof InterruptedError) throw new InterruptedError();
     if (!(error instanceof LabError) || error instanceof UsageError) throw error;
     progress.note(`failed: ${error.message}`);

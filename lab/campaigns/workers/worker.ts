@@ -5,7 +5,7 @@ import { qemuProvider } from '../../providers/qemu.ts';
 import { runOnce } from '../../run/run-once.ts';
 import type { Scenario } from '../../scenario.ts';
 import type { Stack } from '../../stack.ts';
-import { InterruptedError, exitCode, messageOf } from '../../util/errors.ts';
+import { InterruptedError, exitCode, firstError, messageOf } from '../../util/errors.ts';
 import { asLabError } from '../../util/files/file-errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { copyFrozen, removeOrphans } from './copies.ts';
@@ -67,7 +67,8 @@ function send(report: Report): Promise<unknown> {
   return new Promise((resolve) => process.send?.(report, resolve));
 }
 
-function sendFailure(error: unknown): Promise<unknown> {
+function sendFailure(thrown: unknown): Promise<unknown> {
+  const error = firstError(thrown);
   const labError = asLabError(error);
   const isInterrupted = error instanceof Error && error.name === 'AbortError';
   return send({

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rename, rm } from 'node:fs/promises';
+import { mkdtempDisposable, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { findProgram } from '../../machines/host/programs.ts';
 import { compareSecrets } from '../../own-cluster/input/compare-secrets.ts';
@@ -82,13 +82,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 /** Writes the files to a temporary folder and renames it, so that a failure leaves no incomplete folder. */
 async function write(folder: string, servers: ReadonlyMap<string, readonly ServerFile[]>): Promise<void> {
   await makeFolder(dirname(folder));
-  const temporary = await mkdtemp(`${folder}.new-`);
+  await using temporary = await mkdtempDisposable(`${folder}.new-`);
   try {
     for (const [server, files] of servers)
-      await writeFiles(join(temporary, server), new Map(files.map(({ path, text }) => [path, text])));
-    await rename(temporary, folder);
+      await writeFiles(join(temporary.path, server), new Map(files.map(({ path, text }) => [path, text])));
+    await rename(temporary.path, folder);
   } catch (error) {
-    await rm(temporary, { recursive: true, force: true });
     throw hostFailure(`cannot write ${folder}`, error, 'name another folder with --out');
   }
 }

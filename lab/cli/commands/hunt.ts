@@ -130,11 +130,9 @@ async function search(
   await using _lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
   await saveHunt(folder, hunt);
   const isTemporary = !(await isRunning(spec)); // If the hunt starts the cluster, it also stops it.
-  try {
-    await runTries(context, options, { ...plan, folder, isTemporary }, progress);
-  } finally {
-    if (isTemporary) await down(spec, { purge: false });
-  }
+  await using cleanup = new AsyncDisposableStack();
+  if (isTemporary) cleanup.defer(() => down(spec, { purge: false }));
+  await runTries(context, options, { ...plan, folder, isTemporary }, progress);
 }
 
 function ensureVirtualTime({ time, provider = 'qemu' }: HuntOptions): void {

@@ -81,24 +81,18 @@ async function tuneCluster(context: CliContext, options: TuneOptions, stackArg?:
   const copies = join(spec.home, '.tune');
   await using _lock = await holdLock(`${copies}.lock`, 'tuning a cluster', { what: spec.home });
   const path = spec.stack.twin?.(spec.settings).path;
-  await rm(copies, { recursive: true, force: true });
-  try {
-    const subject =
-      path === undefined
-        ? stackSubject(spec, context)
-        : await filesSubject({ spec, path, givenSettings: request.givenSettings, copies }, context);
-    const folder = await openTuningFolder(resolve(context.cwd, options.out), spec.stack.name);
-    const tuning = await runTuning(
-      context,
-      options,
-      { spec, folder, limitSeconds },
-      { subject, goal, steps },
-    );
-    await report(context, options, tuning, folder.path);
-    context.exitWith(exitCode[tuning.verdict]);
-  } finally {
-    await rm(copies, { recursive: true, force: true });
-  }
+  const removeCopies = (): Promise<void> => rm(copies, { recursive: true, force: true });
+  await removeCopies();
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(removeCopies);
+  const subject =
+    path === undefined
+      ? stackSubject(spec, context)
+      : await filesSubject({ spec, path, givenSettings: request.givenSettings, copies }, context);
+  const folder = await openTuningFolder(resolve(context.cwd, options.out), spec.stack.name);
+  const tuning = await runTuning(context, options, { spec, folder, limitSeconds }, { subject, goal, steps });
+  await report(context, options, tuning, folder.path);
+  context.exitWith(exitCode[tuning.verdict]);
 }
 
 function rideOutOf(text: string | undefined): number | null {

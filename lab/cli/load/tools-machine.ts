@@ -65,8 +65,7 @@ export async function withMachineTools<T>(
   work: (tools: Tools) => Promise<T>,
 ): Promise<T> {
   const folder = join(cacheFolder(env), 'audit', 'answers');
-  let finish = (): void => undefined;
-  const finished = new Promise<void>((resolve) => (finish = resolve));
+  const finished = Promise.withResolvers<undefined>();
   let machineLifetime: Promise<void> | undefined;
   let machine: Promise<Machine> | undefined;
   /**
@@ -79,7 +78,7 @@ export async function withMachineTools<T>(
       machineLifetime = withMachine(async (started) => {
         await started.exec(machineSetup, { signal });
         resolve(started);
-        await finished;
+        await finished.promise;
       });
       machineLifetime.catch(reject);
     });
@@ -101,14 +100,14 @@ export async function withMachineTools<T>(
       return stdout;
     }));
   });
-  try {
-    await deleteOldAnswers(folder);
-    return await work(tools);
-  } finally {
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(async () => {
     await queue.catch(() => undefined);
-    finish();
+    finished.resolve(undefined);
     await machineLifetime;
-  }
+  });
+  await deleteOldAnswers(folder);
+  return await work(tools);
 }
 
 /** Deletes old cache entries, because updated Debian packages may give different results. */

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { unlessThrows } from '../../util/errors.ts';
 import type { CliContext } from '../program.ts';
+import { processStat, type ProcessStat } from '../../util/programs/process-stat.ts';
 
 const checkEveryMs = 250;
 
@@ -38,17 +38,13 @@ export function readInForeground(
 
 export function isInBackground(stdin: CliContext['stdin']): boolean {
   if (stdin.isTTY !== true || process.platform === 'win32') return false;
-  const [own, foreground] = unlessThrows(processGroups) ?? [];
-  return Number(foreground) > 0 && own !== foreground;
+  const groups = process.platform === 'linux' ? processStat('self') : unlessThrows(groupsFromPs);
+  return groups !== undefined && groups.foregroundGroup > 0 && groups.group !== groups.foregroundGroup;
 }
 
-/** Returns the process group of lab, and the foreground group of its terminal. */
-function processGroups(): (string | undefined)[] {
-  if (process.platform !== 'linux') {
-    const args = ['-o', 'pgid=', '-o', 'tpgid=', '-p', String(process.pid)];
-    return execFileSync('/bin/ps', args, { encoding: 'utf8', timeout: 2000 }).trim().split(/\s+/);
-  }
-  // The fields after the name are state, ppid, pgrp, session, tty_nr and tpgid (proc(5)).
-  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)?.split(' ') ?? [];
-  return [fields[2], fields[5]];
+function groupsFromPs(): Pick<ProcessStat, 'group' | 'foregroundGroup'> {
+  const args = ['-o', 'pgid=', '-o', 'tpgid=', '-p', String(process.pid)];
+  const printed = execFileSync('/bin/ps', args, { encoding: 'utf8', timeout: 2000 });
+  const [group = NaN, foregroundGroup = NaN] = printed.trim().split(/\s+/).map(Number);
+  return { group, foregroundGroup };
 }

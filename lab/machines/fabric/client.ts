@@ -21,7 +21,7 @@ import { takePart } from './time/take-part.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 
 /** A control connection to a running fabric. */
-export interface FabricConnection extends Fabric {
+export interface FabricConnection extends Fabric, Disposable {
   /**
    * Resolves with the reason if the connection is lost, e.g. because the fabric died. close() does not
    * resolve it.
@@ -103,6 +103,11 @@ export async function connectFabric(
     }
   };
 
+  const close = (): void => {
+    closing = true;
+    socket.destroy();
+    clock?.leave();
+  };
   const ports = (): Promise<FabricPort[]> => ask({ op: 'ports' }, resultSchema.ports);
   return {
     observer: 'fabric',
@@ -152,11 +157,8 @@ export async function connectFabric(
       ask({ op: 'startCapture', network, file: resolve(file) }, resultSchema.startCapture),
     stopCapture: async (capture) =>
       (await ask({ op: 'stopCapture', capture }, resultSchema.stopCapture)) ?? undefined,
-    close: () => {
-      closing = true;
-      socket.destroy();
-      clock?.leave();
-    },
+    close,
+    [Symbol.dispose]: close,
   };
 }
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pidFile } from './config.ts';
-import { readOrEmpty } from '../../util/files/files.ts';
+import { processStat } from '../../util/programs/process-stat.ts';
 
 /** A process. Its start time distinguishes it from a later one with the same pid. */
 export interface ProcessIdentity {
@@ -12,12 +12,8 @@ export interface ProcessIdentity {
 
 /** Returns the process that has this pid now; undefined if there is none, or if it is a zombie. */
 export function identify(pid: number): ProcessIdentity | undefined {
-  // proc_pid_stat(5): field 3 is the state, field 22 the start time; the name before them may contain spaces
-  // and ")".
-  const stat = readOrEmpty(`/proc/${pid}/stat`);
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const startedAt = fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
-  return startedAt === undefined ? undefined : { pid, startedAt };
+  const stat = processStat(pid);
+  return stat === undefined || stat.hasExited ? undefined : { pid, startedAt: stat.startTime };
 }
 
 export function identityText({ pid, startedAt }: ProcessIdentity): string {

@@ -1,5 +1,5 @@
 import { appendFileSync, existsSync, statSync } from 'node:fs';
-import { rm, writeFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { join } from 'node:path';
@@ -15,7 +15,8 @@ import { createSerialLine } from './serial-line.ts';
 import { seededRandom } from '../../util/seeded-random.ts';
 import { startVirtualTime } from './time/virtual-time.ts';
 import { closeSwitch, createSwitch } from './switch.ts';
-import { readOrEmpty } from '../../util/files/files.ts';
+import { holdLock } from '../../util/files/file-lock.ts';
+import { readOrEmpty, replaceFile } from '../../util/files/files.ts';
 
 /** How often the fabric checks that its folder still exists. */
 const folderCheckMs = 250;
@@ -157,19 +158,13 @@ async function claim(directory: string): Promise<string> {
     );
   const self = identify(process.pid);
   if (self === undefined) throw new HostError('the start time of this process cannot be read');
-  const text = identityText(self);
   const path = join(directory, pidFile);
-  for (;;) {
-    try {
-      await writeFile(path, text, { flag: 'wx', mode: 0o600 });
-      return text;
-    } catch (error) {
-      if (!messageOf(error).includes('EEXIST')) throw error;
-    }
-    const other = await runningFabric(directory);
-    if (other !== undefined) throw new HostError(`fabric ${other.pid} is already running in ${directory}`);
-    await rm(path, { force: true });
-  }
+  await using _lock = await holdLock(`${path}.lock`, 'starting a fabric', { waitMs: 5000 });
+  const other = await runningFabric(directory);
+  if (other !== undefined) throw new HostError(`fabric ${other.pid} is already running in ${directory}`);
+  const text = identityText(self);
+  await replaceFile(path, text, { flush: false, mode: 0o600 });
+  return text;
 }
 
 function owns(directory: string, pidText: string): boolean {

@@ -17,27 +17,23 @@ export async function pressPower(
   monitor: string,
   ...[node, action]: Parameters<SwitchPower>
 ): ReturnType<SwitchPower> {
-  const qmp = await monitorOf(monitor, node);
+  using qmp = await monitorOf(monitor, node);
   if (qmp === undefined) {
     if (action === 'on') throw new InfrastructureError(`${node} has no machine that could be switched on`);
     return { state: 'off', atMs: labClock.nowMs() };
   }
-  try {
-    if (action === 'off' || action === 'reboot') {
-      await qmp.command('stop');
-      await reset(qmp);
-    }
-    if (action === 'on' || action === 'reboot') await powerOn(qmp);
-    // `prelaunch` is the state of a machine that was reset while stopped (qapi/run-state.json). A paused
-    // machine still has power.
-    const state = ['prelaunch', 'shutdown'].includes(await runState(qmp)) ? 'off' : 'on';
-    const atMs = labClock.nowMs();
-    if (action !== 'status' && state !== (action === 'off' ? 'off' : 'on'))
-      throw new InfrastructureError(`${node} is ${state} after ${action}`);
-    return { state, atMs };
-  } finally {
-    qmp.close();
+  if (action === 'off' || action === 'reboot') {
+    await qmp.command('stop');
+    await reset(qmp);
   }
+  if (action === 'on' || action === 'reboot') await powerOn(qmp);
+  // `prelaunch` is the state of a machine that was reset while stopped (qapi/run-state.json). A paused
+  // machine still has power.
+  const state = ['prelaunch', 'shutdown'].includes(await runState(qmp)) ? 'off' : 'on';
+  const atMs = labClock.nowMs();
+  if (action !== 'status' && state !== (action === 'off' ? 'off' : 'on'))
+    throw new InfrastructureError(`${node} is ${state} after ${action}`);
+  return { state, atMs };
 }
 
 async function reset(qmp: Qmp): Promise<void> {

@@ -118,17 +118,13 @@ async function waitUntilItAnswers(
 }
 
 async function verifyConfig(config: FabricConfig): Promise<{ pid: number }> {
-  const connection = await connectFabric(config.directory, { timeoutMs: 2000 });
-  try {
-    const { pid, config: running } = await connection.hello();
-    if (isDeepStrictEqual(running, config)) return { pid };
-    throw new HostError(
-      `fabric ${pid} runs in ${config.directory} with another configuration`,
-      'run lab down first',
-    );
-  } finally {
-    connection.close();
-  }
+  using connection = await connectFabric(config.directory, { timeoutMs: 2000 });
+  const { pid, config: running } = await connection.hello();
+  if (isDeepStrictEqual(running, config)) return { pid };
+  throw new HostError(
+    `fabric ${pid} runs in ${config.directory} with another configuration`,
+    'run lab down first',
+  );
 }
 
 async function startupError(directory: string, why: string): Promise<InfrastructureError> {

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { cachedBuild } from '../../util/files/cached-build.ts';
-import { connectFabric, type FabricConnection } from '../../machines/fabric/client.ts';
+import { connectFabric } from '../../machines/fabric/client.ts';
 import { shortLivedFabricSettings } from '../../machines/fabric/config.ts';
 import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
 import { processorId } from '../../machines/host/processor.ts';
@@ -73,49 +73,40 @@ async function bootAndFreeze(
   signal: AbortSignal,
 ): Promise<void> {
   await makePrivateFolder(runtimeRoot());
-  const runtime = await mkdtemp(join(runtimeRoot(), 'base-'));
-  try {
-    const disk = join(folder, 'disk.qcow2');
-    await createOverlay(disk, image.disk, 'raw');
-    const spec: MachineSpec = {
-      name: 'base',
-      hardware,
-      accelerator,
-      files: {
-        kernel: image.kernel,
-        initrd: image.initrd,
-        disk,
-        console: join(folder, 'console.log'),
-        saved: join(folder, 'memory'),
-        ...machineSockets(runtime, 'base'),
-      },
-      nicMacs: Array.from({ length: hardware.nics }, (_, index) => `52:54:00:00:01:0${index}`),
-      nicSockets: [],
-      commandSocket: fabricSockets(runtime, 'base').commands.guest,
-      ...(timeKindOf(accelerator) === 'virtual' ? { gateSocket: fabricSockets(runtime, 'base').gate } : {}),
-    };
-    const fabric = await startBaseFabric(runtime, spec);
-    try {
-      const qmp = await startMachine(spec);
-      try {
-        await finishBoot(runtime, spec, signal);
-        await qmp.command('stop');
-        await saveState(qmp, 'base');
-      } finally {
-        await quitMachine(qmp, spec.files);
-      }
-    } finally {
-      fabric.close();
-      await stopFabric(runtime);
-    }
-  } finally {
-    await endMachine(machineSockets(runtime, 'base'));
-    await rm(runtime, { recursive: true, force: true });
-  }
+  await using cleanup = new AsyncDisposableStack();
+  const runtime = cleanup.use(await mkdtempDisposable(join(runtimeRoot(), 'base-'))).path;
+  cleanup.defer(() => endMachine(machineSockets(runtime, 'base')));
+  const disk = join(folder, 'disk.qcow2');
+  await createOverlay(disk, image.disk, 'raw');
+  const spec: MachineSpec = {
+    name: 'base',
+    hardware,
+    accelerator,
+    files: {
+      kernel: image.kernel,
+      initrd: image.initrd,
+      disk,
+      console: join(folder, 'console.log'),
+      saved: join(folder, 'memory'),
+      ...machineSockets(runtime, 'base'),
+    },
+    nicMacs: Array.from({ length: hardware.nics }, (_, index) => `52:54:00:00:01:0${index}`),
+    nicSockets: [],
+    commandSocket: fabricSockets(runtime, 'base').commands.guest,
+    ...(timeKindOf(accelerator) === 'virtual' ? { gateSocket: fabricSockets(runtime, 'base').gate } : {}),
+  };
+  await startBaseFabric(runtime, spec);
+  cleanup.defer(() => stopFabric(runtime));
+  await cleanup.use(await connectFabric(runtime)).takePart(); // Join the virtual clock, if there is one.
+  const qmp = await startMachine(spec);
+  cleanup.defer(() => quitMachine(qmp, spec.files));
+  await finishBoot(runtime, spec, signal);
+  await qmp.command('stop');
+  await saveState(qmp, 'base');
 }
 
-/** Starts a fabric for the base machine alone, and joins its virtual clock, if it has one. */
-async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<FabricConnection> {
+/** Starts a fabric for the base machine alone. */
+async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<void> {
   // Without a folder, because the fabric takes bare file names.
   const sockets = fabricSockets('', 'base').commands;
   await startFabric({
@@ -127,9 +118,6 @@ async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<Fabr
     controlSocket: 'fabric.sock',
     ...shortLivedFabricSettings,
   });
-  const fabric = await connectFabric(runtime);
-  await fabric.takePart();
-  return fabric;
 }
 
 /**
@@ -137,7 +125,7 @@ async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<Fabr
  * the clones inherit.
  */
 async function finishBoot(runtime: string, spec: MachineSpec, signal: AbortSignal): Promise<void> {
-  const machine = commandMachine('base', fabricSockets(runtime, 'base').commands.clients);
+  using machine = commandMachine('base', fabricSockets(runtime, 'base').commands.clients);
   try {
     await untilTakesCommands(machine, 'the base machine', { timeoutMs: 240_000, everyMs: 500, signal });
     await machine.exec('systemctl is-system-running --wait', {
@@ -156,7 +144,5 @@ async function finishBoot(runtime: string, spec: MachineSpec, signal: AbortSigna
       undefined,
       error,
     );
-  } finally {
-    machine.disconnect();
   }
 }

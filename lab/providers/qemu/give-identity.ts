@@ -15,13 +15,9 @@ export async function giveIdentity(
   hostKey: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const machine = commandMachine(node.name, fabricSockets(place.runtime, node.name).commands.clients);
-  try {
-    await untilTakesCommands(machine, `the clone for ${node.name}`, { timeoutMs: 90_000, signal });
-    await machine.exec('sh -s', { timeoutMs: 60_000, signal, input: identityScript(place, node, hostKey) });
-  } finally {
-    machine.disconnect();
-  }
+  using machine = commandMachine(node.name, fabricSockets(place.runtime, node.name).commands.clients);
+  await untilTakesCommands(machine, `the clone for ${node.name}`, { timeoutMs: 90_000, signal });
+  await machine.exec('sh -s', { timeoutMs: 60_000, signal, input: identityScript(place, node, hostKey) });
 }
 
 /**

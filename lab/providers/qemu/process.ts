@@ -7,6 +7,7 @@ import { waitFor } from '../../util/time/wait.ts';
 import { qemuProgram } from '../../machines/host/qemu-versions.ts';
 import { runningFabric } from '../../machines/fabric/identity.ts';
 import { machineSockets, runtimeDirectory, type MachineSockets } from './paths.ts';
+import { processStat } from '../../util/programs/process-stat.ts';
 
 /** Starts QEMU in the background. @throws InfrastructureError with its output when it does not start */
 export async function startQemu(
@@ -43,7 +44,7 @@ function containsPath(commandLine: string, mark: string): boolean {
   return commandLine.includes(mark) || commandLine.includes(mark.replaceAll(',', ',,'));
 }
 
-/** Kills a process at once and waits until it is gone. */
+/** Kills a process at once, and waits until it has closed its files, and so released the lock on its disk image. */
 export async function killNow(pid: number): Promise<void> {
   try {
     process.kill(pid, 'SIGKILL');
@@ -52,24 +53,12 @@ export async function killNow(pid: number): Promise<void> {
   }
   await waitFor(
     `process ${pid} to end`,
-    async () => {
-      const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => undefined);
-      if (stat === undefined || hasEnded(stat)) return { done: true, value: true };
-      return { done: false, state: stat.trimEnd() };
-    },
+    () =>
+      processStat(pid)?.hasClosedFiles === false
+        ? { done: false, state: 'its files are still open' }
+        : { done: true, value: true },
     { timeoutMs: 15_000, everyMs: 20, clock: hostClock },
   );
-}
-
-/**
- * Returns whether a process has closed its files, given its /proc/<pid>/stat. A process shows as a zombie as
- * soon as its main thread exits, but another thread may still be freeing memory and holding the lock on the
- * disk image.
- */
-export function hasEnded(stat: string): boolean {
-  const [state = '', ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const threads = Number(fields[16]);
-  return state === 'X' || (state === 'Z' && threads <= 1);
 }
 
 /** Returns every QEMU process of this user with the mark on its command line, even if it has no pid file. */

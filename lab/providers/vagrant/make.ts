@@ -125,7 +125,7 @@ async function setUpNode(
 ): Promise<VagrantState['nodes'][string]> {
   let hostKey: string | undefined;
   const { host, port, user, identityFile } = access;
-  const machine = new SshMachine(node.name, async () => ({
+  using machine = new SshMachine(node.name, async () => ({
     host,
     port,
     user,
@@ -138,25 +138,21 @@ async function setUpNode(
     ...(platform.ssh === undefined ? {} : { algorithms: platform.ssh }),
   }));
   try {
-    try {
-      await machine.exec(guestSetupCommand(publicKey, { emulated }), { timeoutMs: 120_000, signal });
-    } catch (error) {
-      // The first line of the message is the command, and the rest is its error output.
-      if (!(error instanceof CommandError && /\n.*\bsudo/.test(error.message))) throw error;
-      const hint = 'use a box whose Vagrant user may run sudo without a password';
-      throw hostFailure(`${node.name}: ${user} cannot become root`, error, hint);
-    }
-    const { stdout } = await machine.exec(macsCommand(node.nics.map((nic) => nic.name)), { signal });
-    const macs = parseMacs(stdout);
-    const missing = node.nics.filter((nic) => macs[nic.name] === undefined);
-    if (missing.length > 0)
-      throw new HostError(
-        `${node.name} has no ${missing.map((nic) => nic.name).join(', ')}`,
-        'use a box that names its network interfaces eth0, eth1 and so on (kernel argument net.ifnames=0)',
-      );
-    if (hostKey === undefined) throw new InfrastructureError(`${node.name} sent no SSH host key`);
-    return { ssh: { host, port }, hostKey, macs };
-  } finally {
-    machine.disconnect();
+    await machine.exec(guestSetupCommand(publicKey, { emulated }), { timeoutMs: 120_000, signal });
+  } catch (error) {
+    // The first line of the message is the command, and the rest is its error output.
+    if (!(error instanceof CommandError && /\n.*\bsudo/.test(error.message))) throw error;
+    const hint = 'use a box whose Vagrant user may run sudo without a password';
+    throw hostFailure(`${node.name}: ${user} cannot become root`, error, hint);
   }
+  const { stdout } = await machine.exec(macsCommand(node.nics.map((nic) => nic.name)), { signal });
+  const macs = parseMacs(stdout);
+  const missing = node.nics.filter((nic) => macs[nic.name] === undefined);
+  if (missing.length > 0)
+    throw new HostError(
+      `${node.name} has no ${missing.map((nic) => nic.name).join(', ')}`,
+      'use a box that names its network interfaces eth0, eth1 and so on (kernel argument net.ifnames=0)',
+    );
+  if (hostKey === undefined) throw new InfrastructureError(`${node.name} sent no SSH host key`);
+  return { ssh: { host, port }, hostKey, macs };
 }

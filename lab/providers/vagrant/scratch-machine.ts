@@ -13,9 +13,8 @@ export async function withScratchMachine(folder: string, work: () => Promise<voi
   });
   // If the sweeper cannot start, the next box preparation removes any leftover machine.
   sweeper.once('error', () => undefined);
-  try {
-    await work();
-  } finally {
-    await removeProject(folder).finally(() => sweeper.kill());
-  }
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(() => void sweeper.kill());
+  cleanup.defer(() => removeProject(folder));
+  await work();
 }

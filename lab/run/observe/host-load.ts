@@ -3,7 +3,7 @@ import type { Load } from '../../results/record.ts';
 import { processorTimes } from './host-facts.ts';
 import { round, type Journal } from './journal.ts';
 import { thousandths } from '../../util/statistics.ts';
-import { readOrEmpty } from '../../util/files/files.ts';
+import { processStat } from '../../util/programs/process-stat.ts';
 
 const everyMs = 5000;
 
@@ -66,18 +66,12 @@ export async function startHostLoad(
   };
 }
 
-/**
- * Returns the CPU ticks of processes with all their threads, by pid. Exited processes are left out (proc(5),
- * /proc/pid/stat).
- */
+/** Returns the CPU ticks of processes by pid. Those that no longer exist are left out. */
 function ticksOf(pids: readonly number[]): Map<number, number> {
   const ticks = new Map<number, number>();
   for (const pid of pids) {
-    const text = readOrEmpty(`/proc/${pid}/stat`);
-    // The process name (field 2) may contain spaces, so split after it, from field 3. utime is field 14, and
-    // stime is field 15.
-    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    if (text !== '') ticks.set(pid, Number(fields[11]) + Number(fields[12]));
+    const stat = processStat(pid);
+    if (stat !== undefined) ticks.set(pid, stat.cpuTicks);
   }
   return ticks;
 }

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InfrastructureError } from '../errors.ts';
 import { holdLock, lockPurpose } from './file-lock.ts';
@@ -50,16 +50,12 @@ export async function cachedBuild<T>(
     const prefix = `${activity}-${id}-`;
     for (const entry of await readdir(folder))
       if (entry.startsWith(prefix)) await rm(join(folder, entry), { recursive: true, force: true });
-    const work = await mkdtemp(join(folder, prefix));
-    try {
-      const out = join(work, 'out');
-      await mkdir(out);
-      await spec.build({ work, out }, inner);
-      await rm(join(folder, target), { recursive: true, force: true });
-      await rename(out, join(folder, target));
-    } finally {
-      await rm(work, { recursive: true, force: true });
-    }
+    await using work = await mkdtempDisposable(join(folder, prefix));
+    const out = join(work.path, 'out');
+    await mkdir(out);
+    await spec.build({ work: work.path, out }, inner);
+    await rm(join(folder, target), { recursive: true, force: true });
+    await rename(out, join(folder, target));
     const built = await spec.find();
     if (built === undefined)
       throw new InfrastructureError(`${what} in ${join(folder, target)} is incomplete`);

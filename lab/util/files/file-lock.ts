@@ -1,3 +1,4 @@
+// bin/dependencies.js uses this file before any npm package is installed, so it must import none.
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { open, readFile, readdir, rm } from 'node:fs/promises';
@@ -8,8 +9,9 @@ import { placeInWords, samePlace, thisPlace, type ProcessPlace } from './process
 import { checkLiveness, openLivenessSocket } from './sign-of-life.ts';
 import { hostClock } from '../time/lab-clock.ts';
 import { pause } from '../time/wait.ts';
+import { processStat, type ProcessStat } from '../programs/process-stat.ts';
 
-export interface Lock {
+export interface Lock extends AsyncDisposable {
   release(): Promise<void>;
 }
 
@@ -47,12 +49,12 @@ export async function holdLock(
   file: string,
   purpose: string,
   { what = file, waitMs = 400, signal }: { what?: string; waitMs?: number; signal?: AbortSignal } = {},
-): Promise<Lock & AsyncDisposable> {
+): Promise<Lock> {
   const mine = await newClaim(file);
   const deadline = performance.now() + waitMs;
   for (;;) {
     const taken = await tryToHold(file, mine, purpose);
-    if ('release' in taken) return { ...taken, [Symbol.asyncDispose]: () => taken.release() };
+    if ('release' in taken) return taken;
     if (performance.now() >= deadline)
       throw new HostError(`${what} is in use by ${taken.process} (${taken.purpose})`, taken.hint);
     // Two processes that see each other both give up their claim; a random pause keeps them from colliding
@@ -69,7 +71,7 @@ export async function lockPurpose(file: string): Promise<string | undefined> {
 
 async function newClaim(file: string): Promise<Claim> {
   const here = await thisPlace();
-  const { startTime } = await readProcess('self');
+  const { startTime = '' } = (await readProcess('self')) ?? {};
   const id = randomBytes(4).toString('hex');
   const place = here === undefined ? '' : `-${here.host}-${here.boot}-${here.pids}`;
   return {
@@ -97,7 +99,7 @@ async function tryToHold(file: string, mine: Claim, purpose: string): Promise<Lo
       closeSocket = await openLivenessSocket(mine.socket);
     await writeClaim(mine.file, purpose);
     const rival = await livingHolder(file, mine.place, mine);
-    if (rival === undefined) return { release };
+    if (rival === undefined) return { release, [Symbol.asyncDispose]: release };
     await release();
     return rival;
   } catch (error) {
@@ -205,28 +207,18 @@ async function isAlive(pid: number, startTime: string): Promise<boolean> {
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false;
   }
   const now = await readProcess(pid);
-  if (now.state === 'Z' || now.state === 'X') return false;
-  return now.startTime === '' || startTime === '' || now.startTime === startTime;
+  if (now === undefined) return true; // E.g. /proc hides the processes of other users.
+  return !now.hasExited && (startTime === '' || now.startTime === startTime);
 }
 
-/**
- * Reads state and start time (in clock ticks since boot) from /proc/PID/stat, see proc(5). Both are empty if
- * unknown.
- */
-async function readProcess(pid: number | 'self'): Promise<{ state: string; startTime: string }> {
-  if (process.platform === 'darwin') return await readProcessWithPs(pid === 'self' ? process.pid : pid);
-  const text = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  return { state: fields[0] ?? '', startTime: fields[19] ?? '' };
-}
-
-/**
- * Reads state and start time on systems without /proc. The start time consists of the digits of the date that
- * ps(1) prints.
- */
-async function readProcessWithPs(pid: number): ReturnType<typeof readProcess> {
+/** macOS has no /proc. There, the start time consists of the digits of the date that ps(1) prints. */
+async function readProcess(
+  pid: number | 'self',
+): Promise<Pick<ProcessStat, 'hasExited' | 'startTime'> | undefined> {
+  if (process.platform !== 'darwin') return processStat(pid);
+  const args = ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid === 'self' ? process.pid : pid)];
   const options = { env: { LC_ALL: 'C', TZ: 'UTC' }, timeout: 5000 };
-  const asking = promisify(execFile)('/bin/ps', ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)], options);
-  const { stdout } = await asking.catch(() => ({ stdout: '' }));
-  return { state: stdout.trim().charAt(0), startTime: stdout.replaceAll(/\D/g, '') };
+  const { stdout } = await promisify(execFile)('/bin/ps', args, options).catch(() => ({ stdout: '' }));
+  if (stdout.trim() === '') return undefined;
+  return { hasExited: /^\s*[ZX]/.test(stdout), startTime: stdout.replaceAll(/\D/g, '') };
 }

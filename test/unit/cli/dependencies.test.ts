@@ -1,11 +1,12 @@
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { chmod, copyFile, mkdir, readFile, readdir, symlink, utimes, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, cp, mkdir, readFile, readdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inFolder } from './run-lab.ts';
 
 const binFolder = dirname(fileURLToPath(new URL('../../../bin/lab.js', import.meta.url)));
+const utilFolder = fileURLToPath(new URL('../../../lab/util', import.meta.url));
 
 interface Lockfile {
   packages: Record<string, { version: string; dev?: true; optional?: true }>;
@@ -43,6 +44,9 @@ async function packageIn(folder: string, npm: string | undefined): Promise<{ roo
   for (const sub of ['bin', 'dist/lab/cli']) await mkdir(join(root, sub), { recursive: true });
   await mkdir(path);
   for (const file of await readdir(binFolder)) await copyFile(join(binFolder, file), join(root, 'bin', file));
+  // The lock must work without node_modules, and nothing is left to compile.
+  await cp(utilFolder, join(root, 'lab', 'util'), { recursive: true });
+  await writeFile(join(root, 'bin', 'compile.js'), 'export const compile = () => undefined;');
   await writeFile(join(root, 'package.json'), '{"type":"module"}');
   await writeFile(join(root, 'package-lock.json'), JSON.stringify(wanted));
   await writeFile(
@@ -73,6 +77,9 @@ function start(at: { root: string; path: string }, env: NodeJS.ProcessEnv = {}) 
 async function callsOf(root: string): Promise<string[]> {
   return (await readFile(join(root, 'calls'), 'utf8').catch(() => '')).split('\n').slice(0, -1);
 }
+
+const lockFilesIn = async (root: string): Promise<string[]> =>
+  (await readdir(root)).filter((name) => name.startsWith('.install.lock'));
 
 const install = 'ci --omit=dev --no-audit --no-fund';
 
@@ -119,7 +126,7 @@ describe('the start of lab', () => {
       expect(stderr).to.match(/failed \(status 7\)[^]*no network\nhint: .*\.install\.log/);
       expect(stdout).to.equal('');
       expect(exitCode).to.equal(69);
-      expect(await readdir(at.root)).not.to.include('.install.lock');
+      expect(await lockFilesIn(at.root)).to.deep.equal([]);
     }));
 
   it('ends with 69 where there is no npm', () =>
@@ -137,21 +144,13 @@ describe('the start of lab', () => {
       expect(await callsOf(at.root)).to.deep.equal([install]);
     }));
 
-  it('takes over an old lock whose id belongs to another process by now', () =>
+  it('takes over the lock of a process that was killed', () =>
     inFolder(async (folder) => {
-      const at = await packageIn(folder, workingNpm);
-      await writeFile(join(at.root, '.install.lock'), `${process.pid}\n`);
-      await utimes(join(at.root, '.install.lock'), 0, 0);
-      expect((await start(at)).stdout).to.equal('started list');
-    }));
-
-  it('takes over the lock of a process that is gone', () =>
-    inFolder(async (folder) => {
-      const at = await packageIn(folder, workingNpm);
-      const gone = await execa('sh', ['-c', 'echo $$']);
-      await writeFile(join(at.root, '.install.lock'), `${gone.stdout}\n`);
-      const { stdout, exitCode } = await start(at);
-      expect({ stdout, exitCode }).to.deep.equal({ stdout: 'started list', exitCode: 0 });
-      expect((await readdir(at.root)).filter((name) => name.startsWith('.install.lock'))).to.deep.equal([]);
+      const at = await packageIn(folder, '#!/bin/sh\nkill -KILL $PPID\n');
+      expect((await start(at)).signal).to.equal('SIGKILL');
+      expect(await lockFilesIn(at.root)).not.to.deep.equal([]);
+      await writeFile(join(at.path, 'npm'), workingNpm);
+      expect(await start(at)).to.include({ stdout: 'started list', exitCode: 0 });
+      expect(await lockFilesIn(at.root)).to.deep.equal([]);
     }));
 });

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { openGate } from '../../../machines/fabric/time/gate.ts';
@@ -62,39 +62,37 @@ export async function testClockPlugin(folder?: string): Promise<WorkingPlugin | 
 
 async function runTestGuest(plugin: string, version: number): Promise<Outcome> {
   await makePrivateFolder(runtimeRoot());
-  const work = await mkdtemp(join(runtimeRoot(), 'probe-'));
+  await using cleanup = new AsyncDisposableStack();
+  const work = cleanup.use(await mkdtempDisposable(join(runtimeRoot(), 'probe-'))).path;
   const server = createServer();
+  cleanup.defer(() => void server.close());
   const stopQemu = new AbortController();
-  let whyQemuEnded: Promise<string> | undefined;
-  try {
-    await writeFile(join(work, 'firmware'), probeFirmware());
-    await writeFile(join(work, 'disk'), Buffer.alloc(4096));
-    await once(server.listen(join(work, 'gate')), 'listening');
-    // The plugin also needs LD_PRELOAD. That must not apply to setpriv(1), which `runProgram` starts first,
-    // so set it with env(1).
-    const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
-    whyQemuEnded = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
-      cwd: plugin,
-      timeoutMs,
-      signal: stopQemu.signal,
-      endWith: 'TERM',
-      graceMs: 500,
-    }).then(
-      ({ timedOut, stderr }) =>
-        timedOut
-          ? 'a test guest hangs with the plugin'
-          : `QEMU exits when run with the plugin: ${lastLines(stderr, 1)}`,
-      messageOf,
-    );
-    const checked = once(server, 'connection').then(([socket]) => checkTestGuest(socket as Socket, work));
-    const ended = whyQemuEnded.then((why) => ({ why }));
-    return await Promise.race([ended, checked.catch(() => ended)]);
-  } finally {
+  await writeFile(join(work, 'firmware'), probeFirmware());
+  await writeFile(join(work, 'disk'), Buffer.alloc(4096));
+  await once(server.listen(join(work, 'gate')), 'listening');
+  // The plugin also needs LD_PRELOAD. That must not apply to setpriv(1), which `runProgram` starts first,
+  // so set it with env(1).
+  const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
+  const whyQemuEnded = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
+    cwd: plugin,
+    timeoutMs,
+    signal: stopQemu.signal,
+    endWith: 'TERM',
+    graceMs: 500,
+  }).then(
+    ({ timedOut, stderr }) =>
+      timedOut
+        ? 'a test guest hangs with the plugin'
+        : `QEMU exits when run with the plugin: ${lastLines(stderr, 1)}`,
+    messageOf,
+  );
+  cleanup.defer(async () => {
     stopQemu.abort();
     await whyQemuEnded;
-    server.close();
-    await rm(work, { recursive: true, force: true });
-  }
+  });
+  const checked = once(server, 'connection').then(([socket]) => checkTestGuest(socket as Socket, work));
+  const ended = whyQemuEnded.then((why) => ({ why }));
+  return await Promise.race([ended, checked.catch(() => ended)]);
 }
 
 function probeArguments(work: string): string[] {

@@ -55,6 +55,11 @@ describe('an unattended run', () => {
     expect(drawn).to.deep.equal([record.id]);
   });
 
+  it('gives a record with the first error if the clean-up has failed too', async () => {
+    const record = await runWithout(new SuppressedError(new TypeError('a bug'), new HostError('no memory')));
+    expect(record.broken).to.equal('no memory');
+  });
+
   it('ends with the error if it was interrupted, cannot work, or has a bug', async () => {
     for (const error of [new InterruptedError(), new UsageError('no such setting'), new TypeError('a bug')])
       expect(await failureOf(runWithout(error))).to.be.instanceOf(error.constructor);

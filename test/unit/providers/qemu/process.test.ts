@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { hasEnded, killNow, runningPid, strayProcesses } from '../../../../lab/providers/qemu/process.ts';
+import { killNow, runningPid, strayProcesses } from '../../../../lab/providers/qemu/process.ts';
 
 describe('the process of a machine', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lab-process-test-'));
@@ -39,15 +39,6 @@ describe('the process of a machine', () => {
     expect(performance.now() - fromMs).to.be.below(2000);
     await exit;
     await killNow(pid);
-  });
-
-  it('has ended when its last thread has, for until then it holds the lock on its disk', () => {
-    const stat = (state: string, threads: number): string =>
-      `10572 (qemu) x) ${state} 1 10510 1667 0 -1 4194304 236 0 1 0 0 0 0 0 20 0 ${threads} 0 714666 8077312 1193`;
-    expect(hasEnded(stat('Z', 3))).to.equal(false);
-    expect(hasEnded(stat('R', 1))).to.equal(false);
-    expect(hasEnded(stat('Z', 1))).to.equal(true);
-    expect(hasEnded(stat('X', 1))).to.equal(true);
   });
 
   it('is no stray one merely because its arguments name the folder', async () => {
