@@ -37,8 +37,13 @@ export function templateOf(text: string): string {
     .replace(/0(?:[\s.,:/-]+0)+/g, '0');
 }
 
+/** The search for secrets is slow, and many rules ask for the same line. */
+const quotes = new WeakMap<LogLine, Quote>();
+
 /** Returns a line as reports quote it, without its severity and without secrets. */
-export function reasonOf(line: LogLine): Quote {
+export const reasonOf = (line: LogLine): Readonly<Quote> => quotes.getOrInsertComputed(line, quoteOf);
+
+function quoteOf(line: LogLine): Quote {
   const named =
     line.source === 'kernel'
       ? null

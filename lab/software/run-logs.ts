@@ -127,9 +127,9 @@ function clockOffsets(
     .sort((a, b) => votesFor(b) - votesFor(a))
     .filter((pair, n) => votesFor(pair) > 1 || (n === 0 && atStart.length === 0));
   const anchors = [...matched, ...atStart];
+  const anchorsOfNode = Map.groupBy(anchors, ({ node }) => node);
   return ({ node, atMs }) => {
-    const nodeAnchors = anchors.filter((each) => each.node === node);
-    const nearest = highest(nodeAnchors, (each) => -Math.abs(each.atMs - atMs));
+    const nearest = highest(anchorsOfNode.get(node) ?? [], (each) => -Math.abs(each.atMs - atMs));
     return (nearest ?? anchors[0])?.offsetMs ?? NaN;
   };
 }

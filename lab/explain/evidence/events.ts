@@ -28,6 +28,18 @@ function hasFields(event: TimelineEvent, fields: Fields): boolean {
   });
 }
 
+/** Counts the events before the first that is not early, by bisection. Rules ask this for every event. */
+function countEarly({ events }: WithEvents, isEarly: (atMs: number) => boolean): number {
+  let low = 0;
+  let high = events.length;
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (isEarly(events[middle]?.atMs ?? Infinity)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 /** Returns the events from `fromMs` to `toMs` that match one of the patterns. */
 export function between(
   run: WithEvents,
@@ -35,19 +47,21 @@ export function between(
   toMs: number,
   ...patterns: Pattern[]
 ): TimelineEvent[] {
-  return run.events.filter(
-    (event) => event.atMs >= fromMs && event.atMs <= toMs && matches(event, ...patterns),
-  );
+  const start = countEarly(run, (ms) => ms < fromMs);
+  const end = countEarly(run, (ms) => ms <= toMs);
+  return run.events.slice(start, end).filter((event) => matches(event, ...patterns));
 }
 
 /** Returns the first event after a moment that matches one of the patterns. */
 export function after(run: WithEvents, atMs: number, ...patterns: Pattern[]): TimelineEvent | undefined {
-  return run.events.find((event) => event.atMs > atMs && matches(event, ...patterns));
+  const later = run.events.slice(countEarly(run, (ms) => ms <= atMs));
+  return later.find((event) => matches(event, ...patterns));
 }
 
 /** Returns the last event before a moment that matches one of the patterns. */
 export function before(run: WithEvents, atMs: number, ...patterns: Pattern[]): TimelineEvent | undefined {
-  return run.events.findLast((event) => event.atMs < atMs && matches(event, ...patterns));
+  const end = countEarly(run, (ms) => ms < atMs);
+  return run.events.slice(0, end).findLast((event) => matches(event, ...patterns));
 }
 
 /** Returns the time of the event that `after` finds; Infinity if none follows. */

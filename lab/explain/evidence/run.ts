@@ -42,6 +42,6 @@ function buildRun(record: RunRecord, foreign: readonly string[]): Run {
   const events = withTimeLimits(withoutUndatedFailures(withMachineNames(lines))).sort(
     (a, b) => a.atMs - b.atMs,
   );
-  const history = historyOf({ events: record.events.filter(isOwn) });
+  const history = historyOf(foreign.length === 0 ? record : { events: record.events.filter(isOwn) });
   return { settings, twin, clients, cluster, inspections, measurement, healthyLogs, events, history };
 }

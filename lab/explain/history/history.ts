@@ -16,8 +16,15 @@ export interface StateChange {
   state: ClusterState;
 }
 
+/** Checks and reports ask many times. */
+const histories = new WeakMap<RunRecord['events'], StateChange[]>();
+
 /** Returns every change of state in a run; none if its stack does not report the roles of DRBD. */
-export function historyOf({ events }: Pick<RunRecord, 'events'>): StateChange[] {
+export function historyOf({ events }: Pick<RunRecord, 'events'>): readonly StateChange[] {
+  return histories.getOrInsertComputed(events, changesIn);
+}
+
+function changesIn(events: RunRecord['events']): StateChange[] {
   const servers = events.flatMap(({ kind, node }) =>
     kind === 'promoted' || kind === 'demoted' ? (node ?? []) : [],
   );
