@@ -3,7 +3,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { mochaProgram, unitTestFiles } from '../portable-tests.js';
@@ -28,7 +28,9 @@ async function runTests(files: string[]): Promise<{ isOk: boolean; passed: strin
   using folder = mkdtempDisposableSync(join(tmpdir(), 'lab-check-'));
   const output = join(folder.path, 'passed.json');
   const reporter = ['--reporter', join(import.meta.dirname, 'passed-files.ts'), '-O', `output=${output}`];
-  const mocha = spawn(process.execPath, [mochaProgram, ...reporter, ...files], {
+  // Many tests mostly wait, for a timer or a program.
+  const jobs = `--jobs=${availableParallelism() + 4}`;
+  const mocha = spawn(process.execPath, [mochaProgram, jobs, ...reporter, ...files], {
     cwd: root,
     stdio: 'inherit',
   });

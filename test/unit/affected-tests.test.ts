@@ -8,19 +8,24 @@ import { mochaProgram } from '../portable-tests.js';
 
 const files: Record<string, string> = {
   'package-lock.json': '{}',
-  'docs/page.md': '',
+  'docs/page.md': 'Run `lab down`.',
   'examples/one/crm.txt': '',
   'bin/lab.js': '',
-  'lab/cli/main.ts': 'const file = new URL(`commands/${name}${extension}`, import.meta.url);',
+  'lab/cli/main.ts': "import { knownCommands } from './load-commands.ts';",
+  'lab/cli/load-commands.ts': 'const file = new URL(`commands/${name}${extension}`, import.meta.url);',
+  'lab/cli/commands/down.ts': '',
+  'lab/cli/commands/ssh.ts': '',
   'lab/cli/commands/up.ts': "await import('../../run/writer.ts');",
   'lab/run/writer.ts': "import type { A } from './types.ts';\nread(new URL(name, import.meta.url));",
   'lab/run/writer.pl': '',
   'lab/run/types.ts': '',
   'test/fixtures/gallery/run.json': '',
   'test/unit/writer.test.ts': "import { write } from '../../lab/run/writer.ts';",
-  'test/unit/process.test.ts': "run(join(import.meta.dirname, '..', '../bin/lab.js'));",
+  'test/unit/process.test.ts': "run(join(import.meta.dirname, '..', '../bin/lab.js'), 'up');",
+  'test/unit/help.test.ts': "import { knownCommands } from '../../lab/cli/load-commands.ts';",
   'test/unit/gallery.test.ts': 'read(new URL(`../fixtures/gallery/${name}.json`, import.meta.url));',
-  'test/unit/pages.test.ts': "read('docs/page.md');\nread(`examples/${name}`);",
+  'test/unit/pages.test.ts':
+    "import { main } from '../../lab/cli/main.ts';\nread('docs/page.md');\nread(`examples/${name}`);",
   'test/unit/house.test.ts': "const root = new URL('../..', import.meta.url);",
 };
 const tests = Object.keys(files).filter((file) => file.endsWith('.test.ts'));
@@ -37,15 +42,18 @@ function affectedBy(changed: string): string[] {
 
 describe('the tests that npm run check repeats', () => {
   const cases: [changed: string, affected: string[]][] = [
-    ['lab/run/writer.ts', ['writer', 'process', 'house']],
-    ['lab/run/writer.pl', ['writer', 'process', 'house']],
+    ['lab/run/writer.ts', ['writer', 'process', 'help', 'house']],
+    ['lab/run/writer.pl', ['writer', 'process', 'help', 'house']],
     ['lab/run/types.ts', ['house']],
-    ['lab/cli/commands/new.ts', ['process', 'house']],
+    ['lab/cli/commands/up.ts', ['process', 'help', 'house']],
+    ['lab/cli/commands/down.ts', ['help', 'pages', 'house']],
+    ['lab/cli/commands/ssh.ts', ['help', 'house']],
+    ['lab/cli/commands/new.ts', ['help', 'house']],
     ['test/fixtures/gallery/new.json', ['gallery', 'house']],
     ['docs/page.md', ['pages', 'house']],
     ['examples/one/crm.txt', ['pages', 'house']],
     ['test/unit/writer.test.ts', ['writer', 'house']],
-    ['package-lock.json', ['writer', 'process', 'gallery', 'pages', 'house']],
+    ['package-lock.json', ['writer', 'process', 'help', 'gallery', 'pages', 'house']],
   ];
   for (const [changed, affected] of cases)
     it(`are ${affected.join(', ')} after a change of ${changed}`, () => {
