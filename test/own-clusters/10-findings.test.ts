@@ -3,17 +3,8 @@ import { expect } from 'chai';
 import { stacks } from '../../lab/cli/registry.ts';
 import { planOf } from '../unit/stack/plans/plan-of.ts';
 import { removeWorkFolder } from '../e2e/rig.ts';
-import {
-  below,
-  edited,
-  filesOf,
-  findingsOf,
-  folderWith,
-  problemsOf,
-  sound,
-  typed,
-  type Files,
-} from './files.ts';
+import { below, edited, filesOf, folderWith, sound, type Files } from './files.ts';
+import { findingsOf, problemsOf, typed } from './typed.ts';
 
 after(removeWorkFolder);
 

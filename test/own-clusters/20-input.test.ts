@@ -8,7 +8,8 @@ import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
 import { silent } from '../../lab/util/progress.ts';
 import { execa } from 'execa';
 import { workFolder } from '../e2e/rig.ts';
-import { below, edited, filesOf, findingsOf, folderWith, problemsOf, typed } from './files.ts';
+import { below, edited, filesOf, folderWith } from './files.ts';
+import { findingsOf, problemsOf, typed } from './typed.ts';
 
 const cluster = filesOf('heartbeat-nfs');
 const problems = [

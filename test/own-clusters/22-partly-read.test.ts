@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { edited, folderWith, sound, typed, verdictsOf, type Files } from './files.ts';
+import { edited, folderWith, sound, type Files } from './files.ts';
+import { typed, verdictsOf } from './typed.ts';
 
 const { heartbeat, pacemaker } = sound;
 const { 'crm.txt': crm = '', 'orders.res': res = '', 'corosync.conf': corosync = '' } = pacemaker;

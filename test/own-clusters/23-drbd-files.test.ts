@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { below, findingsOf, folderWith, typed, type Files } from './files.ts';
+import { below, folderWith, type Files } from './files.ts';
+import { findingsOf, typed } from './typed.ts';
 
 const resource = (n: number, options = 'protocol A;'): string => `resource r${n} {
   ${options} device /dev/drbd${n}; disk /dev/sdb${n}; meta-disk internal;

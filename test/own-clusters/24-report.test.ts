@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { edited, example, filesOf, findingsOf, folderWith, sound, typed } from './files.ts';
+import { edited, example, filesOf, folderWith, sound } from './files.ts';
+import { findingsOf, typed } from './typed.ts';
 
 const unfenced = edited(sound.heartbeat, 'ha.cf', /^stonith/gm, '#stonith');
 

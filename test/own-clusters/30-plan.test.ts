@@ -20,9 +20,9 @@ import {
   inNewerSpelling,
   onDevice,
   tools,
-  typed,
   type Files,
 } from './files.ts';
+import { typed } from './typed.ts';
 
 const nfs = filesOf('heartbeat-nfs');
 const pacemaker = filesOf('pacemaker-postgres');

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { below, edited, filesOf, findingsOf, folderWith, typed, verdictsOf, type Files } from './files.ts';
+import { below, edited, filesOf, folderWith, type Files } from './files.ts';
+import { findingsOf, typed, verdictsOf } from './typed.ts';
 
 async function planOf(files: Files) {
   const { stdout, stderr } = await typed('plan', folderWith(files));

@@ -6,7 +6,8 @@ import type { Plan } from '../../lab/stack/plans/plan.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { systems } from '../../provisioners/twin/system.ts';
 import { lab, processesLeft, workFolder } from '../e2e/rig.ts';
-import { example, folderWith, problemsOf } from './files.ts';
+import { example, folderWith } from './files.ts';
+import { problemsOf } from './typed.ts';
 import { notPassed, runOnTwin } from './twin-run.ts';
 
 const onSouth = (command: string) => lab('ssh', '--name', 'heartbeat-nfs', 'south', '--', command);

@@ -3,13 +3,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
 import { silent } from '../../lab/util/progress.ts';
-import { problemsAmong, verdictsAmong } from '../unit/audit/findings-in-short.ts';
-import { expectOneSeverity } from '../unit/audit/severity.ts';
-import { runLab } from '../unit/cli/run-lab.ts';
 
 export type Files = Record<string, string>;
 
@@ -17,7 +13,7 @@ export type Files = Record<string, string>;
  * Holds the folders of `folderWith`. Unit tests use this file too, so it must not load e2e/rig.ts, which
  * changes the environment.
  */
-const workFolder = mkdtempSync(join(tmpdir(), 'lab-e2e-clusters-'));
+export const workFolder = mkdtempSync(join(tmpdir(), 'lab-e2e-clusters-'));
 process.on('exit', () => {
   if (process.env['LAB_TEST_KEEP'] === undefined) rmSync(workFolder, { recursive: true, force: true });
 });
@@ -126,29 +122,6 @@ export function folderWith(files: Record<string, string | Buffer>): string {
 const signal = new AbortController().signal;
 export const sandbox = () => ensureTools(silent, signal);
 export const tools = async () => toolsIn(await sandbox(), signal);
-
-/** In this process, with the real tools. */
-export const typed = (...words: string[]) => runLab(workFolder, words, process.env);
-
-/** Also checks the exit code, and the severity of each finding. */
-export async function findingsOf(path: string, ...more: string[]): Promise<AuditFinding[]> {
-  const { code, stdout, stderr } = await typed('audit', path, '--json', ...more);
-  expect(code, stderr).to.be.oneOf([0, 1, 2]);
-  const findings = JSON.parse(stdout) as AuditFinding[];
-  const open = findings.filter(({ accepted }) => accepted === undefined);
-  const isOpen = open.some(({ id }) => ['not-checked', 'placeholder'].includes(id));
-  expect(code).to.equal(open.some(({ severity }) => severity === 'serious') ? 1 : isOpen ? 2 : 0);
-  expectOneSeverity(findings);
-  return findings;
-}
-
-export async function problemsOf(path: string, ...more: string[]): Promise<string[]> {
-  return problemsAmong(await findingsOf(path, ...more));
-}
-
-export async function verdictsOf(files: Record<string, string | Buffer>): Promise<string[]> {
-  return verdictsAmong(await findingsOf(folderWith(files)));
-}
 
 /** Clusters in which the audit finds no problem. */
 export const sound = {

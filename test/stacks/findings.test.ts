@@ -1,7 +1,8 @@
 import { basename } from 'node:path';
 import { expect } from 'chai';
 import { lab } from '../e2e/rig.ts';
-import { edited, filesOf, findingsOf, folderWith, smallCluster, type Files } from '../own-clusters/files.ts';
+import { edited, filesOf, folderWith, smallCluster, type Files } from '../own-clusters/files.ts';
+import { findingsOf } from '../own-clusters/typed.ts';
 import { runOnTwin } from '../own-clusters/twin-run.ts';
 
 const crm = (from: string | RegExp, to: string, files = smallCluster) => edited(files, 'crm.txt', from, to);

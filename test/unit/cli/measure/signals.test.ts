@@ -1,13 +1,11 @@
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { readRecordFile } from '../../../lab/store/record-files.ts';
-import { waitFor } from '../../../lab/util/time/wait.ts';
-import { fakeNetwork } from '../real-cluster/rig.ts';
-import { inFolder } from './run-lab.ts';
-
-const bin = fileURLToPath(new URL('../../../bin/lab.js', import.meta.url));
+import { readRecordFile } from '../../../../lab/store/record-files.ts';
+import { waitFor } from '../../../../lab/util/time/wait.ts';
+import { fakeNetwork } from '../../real-cluster/rig.ts';
+import { inFolder } from '../run-lab.ts';
+import { bin } from './measuring.ts';
 
 describe('a signal during a drill', function () {
   this.timeout(120_000);
