@@ -77,6 +77,15 @@ export interface Line {
   at: Place;
 }
 
+/** A part of a text, by the positions of its characters. `to` is the first one after it. */
+export interface Span {
+  from: number;
+  to: number;
+}
+
+/** A word or a line. Its span is in the text of all the lines that were parsed, joined with newlines. */
+export type Token = Line & Span;
+
 /** What lab could not check, and how the user can change that. */
 export type Unchecked = Line & { remedy: string };
 
@@ -102,18 +111,48 @@ export function uncommented(line: string): string {
 }
 
 /**
+ * Returns all lines, trimmed and without their comments.
+ * @param clean removes the comment at the end of a line
+ */
+export function codeLinesOf(lines: readonly Line[], clean = uncommented): Token[] {
+  let start = 0;
+  return lines.map(({ text: whole, at }) => {
+    const code = clean(whole).trimEnd();
+    const text = code.trimStart();
+    const to = start + code.length;
+    start += whole.length + 1;
+    return { text, at, from: to - text.length, to };
+  });
+}
+
+/** The lines of one statement, without the backslashes that join them. */
+export type ContinuedLines = [Token, ...Token[]];
+
+/** Returns the lines of each statement that is not empty. */
+export function continuedLinesOf(lines: readonly Line[], clean = uncommented): ContinuedLines[] {
+  const statements: ContinuedLines[] = [];
+  let continues = false;
+  for (const line of codeLinesOf(lines, clean)) {
+    const text = line.text.replace(/\\$/, '');
+    const part = { ...line, text, to: line.from + text.length };
+    if (continues) statements.at(-1)?.push(part);
+    else statements.push([part]);
+    continues = text !== line.text;
+  }
+  return statements.filter((parts) => parts.some(({ text }) => text !== ''));
+}
+
+export function joinedLine(parts: ContinuedLines): Line {
+  const text = parts.map((each) => each.text).join(' ');
+  return { text: text.trim(), at: parts[0].at };
+}
+
+/**
  * Returns the lines that are not empty: trimmed, without comments, and joined where one ends with a
  * backslash.
  */
-export function statementsOf(source: Pick<Source, 'file' | 'text'> | Line[], clean = uncommented): Line[] {
-  const statements: Line[] = [];
-  for (const { text, at } of Array.isArray(source) ? source : linesOf(source)) {
-    const last = statements.at(-1);
-    if (last?.text.endsWith('\\') === true)
-      last.text = `${last.text.slice(0, -1)} ${clean(text).trim()}`.trim();
-    else statements.push({ text: clean(text).trim(), at });
-  }
-  return statements.filter(({ text }) => text !== '');
+export function statementsOf(source: Pick<Source, 'file' | 'text'>, clean = uncommented): Line[] {
+  return continuedLinesOf(linesOf(source), clean).map(joinedLine);
 }
 
 /** Returns the last option with one of these names, because a later option overrides an earlier one. */

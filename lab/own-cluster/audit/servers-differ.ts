@@ -3,10 +3,13 @@ import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd/includes.ts';
 import { isWitness } from '../nodes.ts';
 import { allMountsOf, exportsOf, isBelow } from '../resources.ts';
-import { placeText, statementsOf, type Line, type Source } from '../source.ts';
+import { placeText, statementsOf, linesOf, type Line, type Source, type Place } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { mountPointOf } from './data/chain.ts';
 import { finding, type AuditFinding } from './finding.ts';
+import { nestedBlocks } from '../formats/blocks.ts';
+import { parseDrbd } from '../formats/drbd/syntax.ts';
+import { parseCorosync } from '../formats/corosync/syntax.ts';
 
 const mustMatch = ({ kind }: Source): boolean =>
   /^(?:ha\.cf|haresources|corosync|drbd|exports|nfs\.conf|sbd)$/.test(kind);
@@ -25,25 +28,34 @@ const comparableLines = (source: Source): Line[] =>
     .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }))
     .filter(({ text }) => withoutNodeName(text) !== 'SBD_OPTS=');
 
-/**
- * Adds to each line a `key` by which lines are compared. For DRBD and Corosync, the key includes the
- * enclosing sections.
- */
+/** A section of DRBD or Corosync. It has no `end` if its closing brace is missing. */
+interface Section {
+  title: string;
+  at: Place;
+  end: Place | undefined;
+}
+
+function sectionsIn(source: Source): Section[] {
+  if (source.kind === 'drbd')
+    return nestedBlocks(parseDrbd(linesOf(source)))
+      .filter(({ block }) => block.openedAt !== undefined)
+      .map(({ block: { words, at, end } }) => ({ title: words.map(({ text }) => text).join(' '), at, end }));
+  if (source.kind !== 'corosync') return [];
+  return parseCorosync(linesOf(source)).sections.map(({ path, head, end, options }) => {
+    // The sections `node` and `interface` have no names, so their first address or their number identifies them.
+    const identity = options.find(({ name }) => /^(?:ring0_addr|(?:link|ring)number)$/.test(name));
+    return { title: `${path} ${identity?.value.text ?? ''}`, at: head.at, end: end?.at };
+  });
+}
+
+/** Adds to each line a `key` by which lines are compared. It includes the enclosing sections. */
 function keyedLines(source: Source): (Line & { key: string })[] {
-  const sections: string[] = [];
-  const hasSections = source.kind === 'drbd' || source.kind === 'corosync';
-  const lines = comparableLines(source);
-  // Corosync's `node` and `interface` sections have no names, so identify each by its first address or its
-  // number.
-  const identityOf = (start: number): string =>
-    lines.slice(start, start + 20).find(({ text }) => /^(?:ring0_addr|(?:link|ring)number|\})/.test(text))
-      ?.text ?? '';
-  return lines.map((line, n) => {
-    const key = [...sections, withoutNodeName(line.text)].join('/');
-    for (const [brace, header = ''] of hasSections ? line.text.matchAll(/(?<=^|[;{}])([^;{}]*)\{|\}/g) : [])
-      if (brace === '}') sections.pop();
-      else sections.push(header.trim() + (/^(?:node|interface)\b/.test(header) ? identityOf(n) : ''));
-    return { ...line, key };
+  const later = sectionsIn(source).reverse();
+  let open: Section[] = [];
+  return comparableLines(source).map(({ text, at }) => {
+    open.push(...later.splice(later.findLastIndex((each) => each.at.line >= at.line) + 1).reverse());
+    open = open.filter(({ end }) => end === undefined || end.line >= at.line);
+    return { text, at, key: [...open.map(({ title }) => title), withoutNodeName(text)].join('/') };
   });
 }
 

@@ -1,8 +1,4 @@
-/** A part of a text, by the positions of its characters. `to` is the first one after it. */
-export interface Span {
-  from: number;
-  to: number;
-}
+import type { Span } from '../source.ts';
 
 /** Replaces a part of a text. */
 export interface Splice extends Span {
@@ -54,9 +50,4 @@ export function linesAtEnd(text: string, lines: readonly string[]): Splice {
 /** Returns one level of the text's indentation. */
 export function indentStep(text: string): string {
   return /^(?:\t| +)(?=[^\s#!])/m.exec(text)?.[0] ?? '    ';
-}
-
-/** Returns the lines of a text, each with the position at which it begins. */
-export function linesWithStarts(text: string): { line: string; start: number }[] {
-  return [...text.matchAll(/^.*$/gm)].map(({ 0: line, index }) => ({ line, start: index }));
 }

@@ -1,39 +1,14 @@
-// The statements of crmsh and the commands of a shell script, as words that know their places.
-import { indentAt, insert, lineEnd, lineStart, replace, type Span, type Splice } from './splice.ts';
+// The words that statements of crmsh and commands of pcs have in common: pairs such as name=value, and clauses.
+import type { Token, Span } from '../source.ts';
+import { indentAt, insert, lineEnd, lineStart, replace, type Splice } from './splice.ts';
 
-export interface Word extends Span {
-  /** Without quotes. */
-  text: string;
-}
+export const isPair = ({ text }: Token): boolean => /^[\w$.-]+=/.test(text);
 
-export type Statement = [Word, ...Word[]];
-
-const comment = String.raw`(?<![^\s;])#(?!uname|kind|id\b).*`;
-const word = String.raw`(?:"(?:[^"\\\n]|\\[^])*"|'[^'\n]*'|\\.|[^\s;&|<>\\])+`;
-const token = new RegExp(String.raw`\\[ \t]*\n|(?<end>${comment}|\d*[<>].*|[\n;&|])|(?<word>${word})`, 'g');
-/** Matches a prompt of a saved session, whose `#` starts no comment. */
-const prompt = /^[ \t]*(?:\[[^\]\n]*\]|[\w.-]+@[^\s#$]*|crm\([^)\n]*\)\w*)[#$]/gm;
-
-export function statementsIn(text: string): Statement[] {
-  const statements: Word[][] = [[]];
-  const withoutPrompts = text.replace(prompt, (found) => ' '.repeat(found.length));
-  for (const { 0: found, index, groups } of withoutPrompts.matchAll(token)) {
-    if (groups?.['end'] !== undefined) statements.push([]);
-    if (groups?.['word'] === undefined) continue;
-    statements.at(-1)?.push({ text: found.replace(/["']/g, ''), from: index, to: index + found.length });
-  }
-  return statements.filter((words): words is Statement => words.length > 0);
-}
-
-export const lastOf = (statement: Statement): Word => statement.at(-1) ?? statement[0];
-
-export const isPair = ({ text }: Word): boolean => /^[\w$.-]+=/.test(text);
-
-export function pairsNamed(words: readonly Word[], name: string): Word[] {
+export function pairsNamed(words: readonly Token[], name: string): Token[] {
   return words.filter(({ text }) => text.startsWith(`${name}=`));
 }
 
-export function valueIn(words: readonly Word[], name: string): string | undefined {
+export function valueIn(words: readonly Token[], name: string): string | undefined {
   return pairsNamed(words, name)
     .at(-1)
     ?.text.slice(name.length + 1);
@@ -51,7 +26,7 @@ export function pairsText(values: Readonly<Record<string, string>>): string {
 }
 
 /** Replaces the value of a pair, and keeps its quotes. */
-export function newValue(text: string, pair: Word, name: string, value: string): Splice {
+export function newValue(text: string, pair: Token, name: string, value: string): Splice {
   const [, quote] = /^[^=]*=(["']).*\1$/.exec(text.slice(pair.from, pair.to)) ?? [];
   return replace(pair, quote === undefined ? pairText(name, value) : `${name}=${quote}${value}${quote}`);
 }
@@ -60,7 +35,7 @@ export function newValue(text: string, pair: Word, name: string, value: string):
  * Adds words after a word. If an indented line is continued there, they get a line of their own, so that the
  * line, which may hold a password, does not change.
  */
-export function wordsAfter(text: string, { from, to }: Word, words: string): Splice {
+export function wordsAfter(text: string, { from, to }: Token, words: string): Splice {
   const indent = indentAt(text, from);
   const end = lineEnd(text, to);
   const isContinued = text.slice(to, end).trim() === '\\';
@@ -68,18 +43,18 @@ export function wordsAfter(text: string, { from, to }: Word, words: string): Spl
 }
 
 /** Returns what precedes a word in its line, such as an indentation, a prompt or `sudo`. */
-export function textBefore(text: string, { from }: Word): string {
+export function textBefore(text: string, { from }: Span): string {
   return text.slice(lineStart(text, from), from);
 }
 
 export interface Clause {
   /** Undefined for the words before the first keyword. */
-  keyword: Word | undefined;
-  words: Word[];
+  keyword: Token | undefined;
+  words: Token[];
 }
 
 /** Splits words at keywords such as `meta` and `op`. */
-export function clausesOf(words: readonly Word[], keywords: readonly string[]): Clause[] {
+export function clausesOf(words: readonly Token[], keywords: readonly string[]): Clause[] {
   const clauses: Clause[] = [{ keyword: undefined, words: [] }];
   for (const each of words)
     if (keywords.includes(each.text)) clauses.push({ keyword: each, words: [] });

@@ -9,6 +9,8 @@ import { UnreadableError, sourcesOf, valueOf, type Option, type Source } from '.
 import { kindOf } from './file-kinds.ts';
 import type { ServerFile } from './read-server.ts';
 import type { ComparedSecret } from '../cluster.ts';
+import { wordOf, blocksNamed, blocksWithin } from '../formats/blocks.ts';
+import { parseDrbd } from '../formats/drbd/syntax.ts';
 
 type OriginalFile = Pick<ServerFile, 'path' | 'original'>;
 
@@ -87,23 +89,11 @@ function bytesOfKey(key: string): string {
 }
 
 function drbdSecrets(sources: Source[]): Option[] {
-  const words = joinDrbdFiles(sourcesOf({ sources }, 'drbd')).lines.flatMap(({ text, at }) =>
-    (text.match(/"(?:\\.|[^"\\])*"|[{};]|[^\s{};"]+/g) ?? []).map((word) => ({
-      value: word.replace(/^"|"$/g, ''),
-      at,
-    })),
-  );
-  const common: typeof words = [];
-  const resources = new Map<string, typeof words>();
-  let section = common;
-  for (const [n, word] of words.entries()) {
-    const before = words[n - 1]?.value;
-    const opens = words[n + 1]?.value === '{';
-    if (before === 'shared-secret') section.push(word);
-    else if (before === 'resource' && opens) resources.set(word.value, (section = []));
-    else if (word.value === 'common' && opens) section = common;
-  }
-  return [...resources].flatMap(([name, own]) =>
-    (own.length > 0 ? own : common).map((each) => ({ ...each, name: `shared-secret of resource ${name}` })),
-  );
+  const blocks = parseDrbd(joinDrbdFiles(sourcesOf({ sources }, 'drbd')).lines);
+  const common = blocksWithin(blocksNamed(blocks, 'common'), 'shared-secret');
+  return blocksNamed(blocks, 'resource').flatMap((resource) => {
+    const own = blocksWithin([resource], 'shared-secret');
+    const name = `shared-secret of resource ${wordOf(resource, 1)}`;
+    return (own.length > 0 ? own : common).map((each) => ({ name, value: wordOf(each, 1), at: each.at }));
+  });
 }

@@ -54,13 +54,16 @@ const runners = ['timeout', 'watch', 'nice', 'time'];
 export const mentionsClusterChange = (text: string): boolean => changingCommand.test(text);
 
 /** Returns the arguments of pcs, without `-f file` and the options that do not affect the result. */
-export function pcsArgumentsOf(command: ShellCommand): string[] {
-  const all = argumentsOf(command);
-  return all.filter((word, n) => word !== '-f' && all[n - 1] !== '-f' && !/^--(?:wait|force)/.test(word));
+export function pcsWordsOf<Word extends { text: string }>({ words }: { words: Word[] }): Word[] {
+  return words.filter(
+    ({ text }, n) => n > 0 && words[n - 1]?.text !== '-f' && !/^(?:-f$|--wait|--force)/.test(text),
+  );
 }
 
+export const pcsArgumentsOf = (command: ShellCommand): string[] => textsOf(pcsWordsOf(command));
+
 /** Returns the arguments of crm after its own options. */
-export function crmWordsOf({ words }: ShellCommand): ShellCommand['words'] {
+export function crmWordsOf<Word extends { text: string }>({ words }: { words: Word[] }): Word[] {
   const first = words.findIndex(({ text }, n) => n > 0 && !text.startsWith('-'));
   return first < 0 ? [] : words.slice(first);
 }

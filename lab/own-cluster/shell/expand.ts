@@ -1,6 +1,6 @@
 import type { HereDoc, Word, WordPart } from 'unbash';
 import type { Text } from '../model/shell-command.ts';
-import { unmasked } from './parse.ts';
+import { unmasked } from './syntax.ts';
 import type { Variables } from './variables.ts';
 
 export interface Scope {

@@ -1,5 +1,5 @@
 import { unlessThrows } from '../../util/errors.ts';
-import { parseScript } from './parse.ts';
+import { parseScript } from './syntax.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
 
 const expansionTypes = ['SimpleExpansion', 'ParameterExpansion', 'CommandExpansion', 'ArithmeticExpansion'];
@@ -13,16 +13,12 @@ export function expansionsIn(script: string): number[] {
 }
 
 function parsedExpansionsIn(script: string): number[] {
-  const written = script.split('\n');
-  const { tree, lines, lineAt } = parseScript(written.map((text, line) => ({ text, line })));
-  // The parser has not seen prompts and prose, which shifts all positions after them.
-  let removed = 0;
-  const shifts = written.map((text, n) => (removed += text.length - (lines[n]?.length ?? 0)));
+  const { tree, positionOf } = parseScript(script.split('\n').map((text, line) => ({ text, line })));
   const positions: number[] = [];
   // The parser fills in parts of the tree only when they are read, which JSON.stringify does.
   JSON.stringify(tree, (_key, node: { type?: string; pos?: number } | null | undefined) => {
     if (node?.pos !== undefined && expansionTypes.includes(node.type ?? ''))
-      positions.push(node.pos + (shifts[lineAt(node.pos)] ?? 0));
+      positions.push(positionOf(node.pos));
     // Leave out the texts, which each level of nesting would repeat.
     return typeof node === 'object' ? node : undefined;
   });

@@ -20,7 +20,7 @@ import {
   type Text,
 } from '../model/shell-command.ts';
 import { expandWhole, expandWord } from './expand.ts';
-import { parseScript } from './parse.ts';
+import { parseScript } from './syntax.ts';
 import { expandCommand, printedBy, redirected } from './simple-command.ts';
 import {
   branchOf,

@@ -15,7 +15,9 @@ const shells = /^(?:(?:ba|da|k|z)?sh|su)$/;
 const sshOptionWithValue = /^-[bcDEeFIiJLlmOopQRSWw]$/;
 
 /** Removes sudo and the like from the start of a command. `environment` names the variables that they set. */
-export function unwrapped(words: readonly Text[]): { words: Text[]; environment: string[] } {
+export function unwrapped<Word extends { text: string }>(
+  words: readonly Word[],
+): { words: Word[]; environment: string[] } {
   const rest = [...words];
   const environment: string[] = [];
   const first = (): string => rest[0]?.text ?? '';

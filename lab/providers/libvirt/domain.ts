@@ -1,7 +1,8 @@
-import { XMLParser } from 'fast-xml-parser';
 import { z } from 'zod';
 import { InfrastructureError } from '../../util/errors.ts';
 import { reasonOf } from '../../util/input/strict-schema.ts';
+import { childrenOf } from '../../util/xml/element.ts';
+import { parseXml } from '../../util/xml/parse.ts';
 
 /** The parts of a libvirt domain's XML that lab uses (https://libvirt.org/formatdomain.html). */
 export interface Domain {
@@ -12,46 +13,27 @@ export interface Domain {
   nics: { mac: string; link: 'up' | 'down' }[];
 }
 
-const Interface = z.looseObject({
-  mac: z.looseObject({ '@address': z.string().regex(/^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/) }),
-  link: z.looseObject({ '@state': z.enum(['up', 'down']) }).optional(),
-});
-const Definition = z.looseObject({
-  domain: z.looseObject({
-    '@type': z.string(),
-    name: z.string(),
-    devices: z.looseObject({ interface: z.array(Interface).optional() }),
-  }),
-});
-
-const parser = new XMLParser({
-  ignoreAttributes: false,
-  attributeNamePrefix: '@',
-  parseTagValue: false,
-  parseAttributeValue: false,
-  isArray: (name) => name === 'interface',
+const Domain: z.ZodType<Domain> = z.object({
+  name: z.string(),
+  type: z.string(),
+  nics: z.array(
+    z.object({ mac: z.string().regex(/^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/), link: z.enum(['up', 'down']) }),
+  ),
 });
 
 /** @throws InfrastructureError for text that is not a domain definition */
 export function parseDomain(xml: string): Domain {
-  let parsed: unknown;
-  try {
-    // The parser would accept truncated XML, so check for the closing tag.
-    if (!/<\/domain>\s*$/.test(xml)) throw new Error('the XML is truncated');
-    parsed = parser.parse(xml);
-  } catch (error) {
-    throw new InfrastructureError(`cannot parse the definition of a libvirt domain: ${String(error)}`);
-  }
-  const definition = Definition.safeParse(parsed);
-  if (!definition.success)
-    throw new InfrastructureError(`unexpected definition of a libvirt domain: ${reasonOf(definition.error)}`);
-  const { domain } = definition.data;
-  return {
-    name: domain.name,
-    type: domain['@type'],
-    nics: (domain.devices.interface ?? []).map(({ mac, link }) => ({
-      mac: mac['@address'],
-      link: link?.['@state'] ?? 'up',
-    })),
-  };
+  const root = parseXml(xml);
+  if (root?.tag !== 'domain')
+    throw new InfrastructureError('cannot parse the definition of a libvirt domain: the XML is truncated');
+  const [devices] = childrenOf(root, 'devices');
+  const nics = childrenOf(devices, 'interface').map((each) => ({
+    mac: childrenOf(each, 'mac')[0]?.attributes['address'],
+    link: childrenOf(each, 'link')[0]?.attributes['state'] ?? 'up',
+  }));
+  const name = childrenOf(root, 'name')[0]?.text;
+  const domain = Domain.safeParse({ name, type: root.attributes['type'], nics: devices && nics });
+  if (!domain.success)
+    throw new InfrastructureError(`unexpected definition of a libvirt domain: ${reasonOf(domain.error)}`);
+  return domain.data;
 }

@@ -19,7 +19,10 @@ export function element(tag: string, attributes: Element['attributes'], ...child
   return { tag, attributes, text: '', children };
 }
 
-export function childrenOf(parent: Element | undefined, ...tags: string[]): Element[] {
+export function childrenOf<Child extends Element>(
+  parent: { children: Child[] } | undefined,
+  ...tags: string[]
+): Child[] {
   return (parent?.children ?? []).filter(({ tag }) => tags.includes(tag));
 }
 

@@ -1,7 +1,5 @@
-import { createRequire } from 'node:module';
-import type * as FastXmlParser from 'fast-xml-parser';
-import { z } from 'zod';
-import { unlessThrows } from '../../../lab/util/errors.ts';
+import { attribute, childrenOf, type Element } from '../../../lab/util/xml/element.ts';
+import { parseXml } from '../../../lab/util/xml/parse.ts';
 
 /** The status of the cluster, as crm_mon reports it on one node. */
 export interface ClusterStatus {
@@ -20,89 +18,63 @@ export interface ClusterStatus {
 
 export const statusCommand = 'crm_mon -1 --output-as=xml';
 
-const flag = z.enum(['true', 'false']).transform((text) => text === 'true');
-const list = <T extends z.ZodType>(item: T): z.ZodDefault<z.ZodArray<T>> => z.array(item).default([]);
-const Resource = z.looseObject({
-  '@id': z.string(),
-  '@resource_agent': z.string().default(''),
-  '@failed': flag,
-  '@blocked': flag,
-  '@managed': flag,
-});
-const Group = z.looseObject({ resource: list(Resource) });
-const Attributes = z.record(z.string(), z.unknown());
-const History = z.looseObject({ '@name': z.string(), resource_history: list(Attributes) });
-const Status = z.looseObject({
-  'pacemaker-result': z.looseObject({
-    summary: z.looseObject({
-      current_dc: z.looseObject({ '@present': flag, '@with_quorum': flag.optional() }),
-    }),
-    nodes: z.looseObject({ node: list(z.looseObject({ '@name': z.string(), '@online': flag })) }),
-    node_history: z.looseObject({ node: list(History) }).catch({ node: [] }),
-    bans: z.looseObject({ ban: list(Attributes) }).catch({ ban: [] }),
-    resources: z
-      .looseObject({
-        resource: list(Resource),
-        group: list(Group),
-        clone: list(z.looseObject({ resource: list(Resource), group: list(Group) })),
-      })
-      .or(z.literal('').transform(() => ({ resource: [], group: [], clone: [] }))),
-  }),
-});
+const has = (owner: Element, flag: string): boolean => attribute(owner, flag) === 'true';
 
 /**
  * Parses the XML of crm_mon. Returns undefined for other text, such as the error that crm_mon prints if the
  * cluster is not running.
  */
 export function parseStatus(xml: string): ClusterStatus | undefined {
-  // Loaded here, because most commands read no status and start faster without it.
-  const { XMLParser } = createRequire(import.meta.url)('fast-xml-parser') as typeof FastXmlParser;
-  const parser = new XMLParser({
-    ignoreAttributes: false,
-    attributeNamePrefix: '@',
-    parseAttributeValue: false,
-    isArray: (name) => ['node', 'resource', 'group', 'clone', 'resource_history', 'ban'].includes(name),
-  });
-  const parsed = Status.safeParse(unlessThrows<unknown>(() => parser.parse(xml)));
-  if (!parsed.success) return undefined;
-  const { summary, nodes, resources, node_history: history, bans } = parsed.data['pacemaker-result'];
-  const parents = [resources, ...resources.clone];
-  const groups = parents.flatMap(({ group }) => group);
-  const all = [...parents, ...groups].flatMap(({ resource }) => resource);
+  const root = parseXml(xml);
+  const section = (tag: string): Element | undefined => childrenOf(root, tag)[0];
+  const [controller] = childrenOf(section('summary'), 'current_dc');
+  const nodes = section('nodes');
+  const top = section('resources');
+  if (controller === undefined || nodes === undefined || top === undefined) return undefined;
+  const parents = [top, ...childrenOf(top, 'clone')];
+  const groups = parents.flatMap((each) => childrenOf(each, 'group'));
+  const resources = [...parents, ...groups].flatMap((each) => childrenOf(each, 'resource'));
   // A fence device can still fence after its failures have stopped it.
-  const fenceDevices = all.flatMap((each) =>
-    each['@resource_agent'].startsWith('stonith:') ? each['@id'] : [],
-  );
-  const unableFlags = ['@pending', '@standby', '@maintenance', '@shutdown', '@unclean'];
+  const fenceDevices = resources
+    .filter((each) => attribute(each, 'resource_agent').startsWith('stonith:'))
+    .map((each) => attribute(each, 'id'));
+  const unableFlags = ['pending', 'standby', 'maintenance', 'shutdown', 'unclean'];
   return {
-    online: nodes.node
-      .filter((node) => node['@online'] && unableFlags.every((name) => node[name] !== 'true'))
-      .map((node) => node['@name']),
-    quorate: summary.current_dc['@present'] && summary.current_dc['@with_quorum'] === true,
+    online: childrenOf(nodes, 'node')
+      .filter((node) => has(node, 'online') && !unableFlags.some((flag) => has(node, flag)))
+      .map((node) => attribute(node, 'name')),
+    quorate: has(controller, 'present') && has(controller, 'with_quorum'),
     bans: [
-      ...history.node.flatMap(bansForFailures).filter(({ resource }) => !fenceDevices.includes(resource)),
-      ...bans.ban
-        .filter((ban) => /^(?:drbd-fence-by-handler|cli-ban-)/.test(String(ban['@id'])))
-        .map((ban) => ({
-          node: String(ban['@node']),
-          resource: String(ban['@resource']),
-          cause: String(ban['@id']).startsWith('cli-') ? ('move' as const) : ('fence-peer' as const),
-        })),
+      ...childrenOf(section('node_history'), 'node')
+        .flatMap(bansForFailures)
+        .filter(({ resource }) => !fenceDevices.includes(resource)),
+      ...childrenOf(section('bans'), 'ban').flatMap(banByConstraint),
     ],
-    failing: all.flatMap((resource) => {
+    failing: resources.flatMap((resource) => {
       const problems = [
-        ...(resource['@failed'] ? ['failed'] : []),
-        ...(resource['@blocked'] ? ['blocked'] : []),
-        ...(resource['@managed'] ? [] : ['unmanaged']),
+        ...['failed', 'blocked'].filter((flag) => has(resource, flag)),
+        ...(has(resource, 'managed') ? [] : ['unmanaged']),
       ];
-      return problems.length === 0 ? [] : [`${resource['@id']} ${problems.join(', ')}`];
+      return problems.length === 0 ? [] : [`${attribute(resource, 'id')} ${problems.join(', ')}`];
     }),
   };
 }
 
-function bansForFailures(history: z.infer<typeof History>): ClusterStatus['bans'] {
-  const score = (value: unknown): number => (value === 'INFINITY' ? 1e6 : Number(value));
-  return history.resource_history
-    .filter((each) => score(each['@fail-count']) >= (score(each['@migration-threshold']) || Infinity))
-    .map((each) => ({ node: history['@name'], resource: String(each['@id']), cause: 'failures' }));
+function bansForFailures(history: Element): ClusterStatus['bans'] {
+  const score = ({ attributes }: Element, name: string): number =>
+    attributes[name] === 'INFINITY' ? 1e6 : Number(attributes[name]);
+  return childrenOf(history, 'resource_history')
+    .filter((each) => score(each, 'fail-count') >= (score(each, 'migration-threshold') || Infinity))
+    .map((each) => ({
+      node: attribute(history, 'name'),
+      resource: attribute(each, 'id'),
+      cause: 'failures',
+    }));
+}
+
+function banByConstraint({
+  attributes: { id = '', node = '', resource = '' },
+}: Element): ClusterStatus['bans'] {
+  if (id.startsWith('cli-ban-')) return [{ node, resource, cause: 'move' }];
+  return id.startsWith('drbd-fence-by-handler') ? [{ node, resource, cause: 'fence-peer' }] : [];
 }

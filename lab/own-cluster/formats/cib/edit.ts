@@ -1,5 +1,5 @@
 // Edits the XML of a CIB.
-import { element, type Element } from '../../../util/xml/element.ts';
+import { element, childrenOf, attribute, type Element } from '../../../util/xml/element.ts';
 import {
   CannotEdit,
   type CibEdit,
@@ -10,25 +10,19 @@ import {
 } from '../edit.ts';
 import { setAgent, currentRole } from '../../model/cib.ts';
 import type { Splice } from '../splice.ts';
-import {
-  addChild,
-  addSibling,
-  attributeOf,
-  childrenNamed,
-  nodesIn,
-  removeNode,
-  setXmlAttribute,
-  textBeside,
-  type Node,
-} from './xml-splices.ts';
+import { addChild, addSibling, removeNode, setXmlAttribute, textBeside } from './xml-splices.ts';
+import { parseXml, type ParsedElement } from '../../../util/xml/parse.ts';
 
 interface Document {
   text: string;
-  nodes: Node[];
+  nodes: ParsedElement[];
 }
 
 export function editCibXml(text: string, edit: CibEdit): Splice[] {
-  const document = { text, nodes: nodesIn(text) };
+  // The fields of an ERB template look like tags.
+  const root = parseXml(text.replace(/<%[^%]*%>/g, (field) => ' '.repeat(field.length)));
+  if (root === undefined) throw new CannotEdit('The XML is incomplete.');
+  const document = { text, nodes: withDescendants(root) };
   switch (edit.kind) {
     case 'property':
       return setPair(document, sectionOf(document, 'crm_config'), 'cluster_property_set', edit);
@@ -63,22 +57,27 @@ export function editCibXml(text: string, edit: CibEdit): Splice[] {
   }
 }
 
-function sectionOf({ nodes }: Document, tag: string): Node {
+const withDescendants = (node: ParsedElement): ParsedElement[] => [
+  node,
+  ...node.children.flatMap(withDescendants),
+];
+
+function sectionOf({ nodes }: Document, tag: string): ParsedElement {
   const section = nodes.find((each) => each.tag === tag);
   if (section === undefined) throw new CannotEdit(`The XML has no element <${tag}>.`);
   return section;
 }
 
-function resourceOf({ nodes }: Document, id: string): Node {
+function resourceOf({ nodes }: Document, id: string): ParsedElement {
   const tags = ['primitive', 'group', 'clone', 'master'];
-  const resource = nodes.find((each) => tags.includes(each.tag) && attributeOf(each, 'id') === id);
+  const resource = nodes.find((each) => tags.includes(each.tag) && attribute(each, 'id') === id);
   if (resource === undefined) throw new CannotEdit(`The XML does not define ${id}.`);
   return resource;
 }
 
 function unusedId({ nodes }: Document, wanted: string): string {
   let id = wanted;
-  for (let n = 1; nodes.some((each) => attributeOf(each, 'id') === id); n++) id = `${wanted}-${n}`;
+  for (let n = 1; nodes.some((each) => attribute(each, 'id') === id); n++) id = `${wanted}-${n}`;
   return id;
 }
 
@@ -87,22 +86,20 @@ function newSet(document: Document, owner: string, tag: string, { name, value }:
   return element(tag, { id }, element('nvpair', { id: unusedId(document, `${id}-${name}`), name, value }));
 }
 
-function setPair(document: Document, owner: Node, tag: string, { name, value }: Pair): Splice[] {
+function setPair(document: Document, owner: ParsedElement, tag: string, { name, value }: Pair): Splice[] {
   const { text, nodes } = document;
-  const ownerId = attributeOf(owner, 'id') ?? owner.tag;
-  const sets = childrenNamed(owner, tag).filter((each) => childrenNamed(each, 'rule').length === 0);
-  const written = sets
-    .flatMap(({ children }) => children)
-    .filter((each) => attributeOf(each, 'name') === name);
-  const referenced = new Set(nodes.flatMap((each) => attributeOf(each, 'id-ref') ?? []));
-  const isShared = (node: Node): boolean =>
-    node.attributes.has('id-ref') || referenced.has(attributeOf(node, 'id') ?? '');
+  const ownerId = attribute(owner, 'id') || owner.tag;
+  const sets = childrenOf(owner, tag).filter((each) => childrenOf(each, 'rule').length === 0);
+  const written = sets.flatMap(({ children }) => children).filter((each) => attribute(each, 'name') === name);
+  const referenced = new Set(nodes.flatMap((each) => each.attributes['id-ref'] ?? []));
+  const isShared = (node: ParsedElement): boolean =>
+    'id-ref' in node.attributes || referenced.has(attribute(node, 'id'));
   if ([...sets, ...written].some(isShared))
     throw new CannotEdit(`${ownerId} shares its options with another resource.`);
-  if (written.length > 0) return written.map((each) => setXmlAttribute(each, 'value', value));
-  const set = sets.find((each) => attributeOf(each, 'id') === 'cib-bootstrap-options') ?? sets[0];
+  if (written.length > 0) return written.map((each) => setXmlAttribute(text, each, 'value', value));
+  const set = sets.find((each) => attribute(each, 'id') === 'cib-bootstrap-options') ?? sets[0];
   if (set === undefined) return [addChild(text, owner, newSet(document, ownerId, tag, { name, value }))];
-  const id = unusedId(document, `${attributeOf(set, 'id') ?? ownerId}-${name}`);
+  const id = unusedId(document, `${attribute(set, 'id') || ownerId}-${name}`);
   return [addChild(text, set, element('nvpair', { id, name, value }))];
 }
 
@@ -113,14 +110,14 @@ export function operationOf({ elementId, action, options }: OperationEdit): Elem
 function setOperation(document: Document, edit: OperationEdit): Splice[] {
   const { id, action, role, name, value } = edit;
   const resource = resourceOf(document, id);
-  const [operations] = childrenNamed(resource, 'operations');
-  if (operations?.attributes.has('id-ref') === true)
+  const [operations] = childrenOf(resource, 'operations');
+  if (attribute(operations, 'id-ref') !== '')
     throw new CannotEdit(`${id} shares its operations with another resource.`);
-  const written = childrenNamed(operations, 'op').filter(
+  const written = childrenOf(operations, 'op').filter(
     (each) =>
-      attributeOf(each, 'name') === action && currentRole(attributeOf(each, 'role')) === currentRole(role),
+      attribute(each, 'name') === action && currentRole(attribute(each, 'role')) === currentRole(role),
   );
-  if (written.length > 0) return written.map((each) => setXmlAttribute(each, name, value));
+  if (written.length > 0) return written.map((each) => setXmlAttribute(document.text, each, name, value));
   const added = operationOf({ ...edit, elementId: unusedId(document, edit.elementId) });
   if (operations !== undefined) return [addChild(document.text, operations, added)];
   return [addChild(document.text, resource, element('operations', {}, added))];

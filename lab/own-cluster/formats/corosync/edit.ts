@@ -1,25 +1,17 @@
-import { uncommented } from '../../source.ts';
 import type { CorosyncEdit } from '../edit.ts';
-import { indentAt, indentStep, linesBelow, linesWithStarts, replace, type Splice } from '../splice.ts';
+import { indentAt, indentStep, linesBelow, replace, type Splice } from '../splice.ts';
+import { linesIn } from '../tokens.ts';
+import { parseCorosync } from './syntax.ts';
 
 /** Sets an option of corosync.conf; undefined if the file lacks its section. */
 export function editCorosync(text: string, { section, name, value }: CorosyncEdit): Splice[] | undefined {
-  const open: string[] = [];
-  const written: Splice[] = [];
-  /** The last option of the section, or else its head. */
-  let last: { at: number; indent: string } | undefined;
-  for (const { line, start } of linesWithStarts(text)) {
-    const code = uncommented(line).trimEnd();
-    const indent = indentAt(code, code.length);
-    const [, opened] = /^\s*([\w-]+)[\s:]*\{$/.exec(code) ?? [];
-    const [head = '', option] = /^\s*([\w.-]+)\s*:\s*/.exec(code) ?? [];
-    if (opened !== undefined) open.push(opened);
-    if (code.trim() === '}') open.pop();
-    if (open.join('.') !== section) continue;
-    if (opened !== undefined) last ??= { at: start, indent: indent + indentStep(text) };
-    else if (option !== undefined) last = { at: start, indent };
-    if (option === name) written.push(replace({ from: start + head.length, to: start + code.length }, value));
-  }
-  if (written.length > 0) return written;
-  return last && [linesBelow(text, last.at, [`${last.indent}${name}: ${value}`])];
+  const tree = parseCorosync(linesIn(text));
+  const written = tree.options.filter(({ path }) => path === `${section}.${name}`);
+  if (written.length > 0) return written.map((each) => replace(each.value, value));
+  const sections = tree.sections.filter(({ path }) => path === section);
+  const last = sections.flatMap(({ options }) => options).at(-1)?.value;
+  const above = last ?? sections[0]?.head;
+  if (above === undefined) return undefined;
+  const indent = indentAt(text, above.to) + (last === undefined ? indentStep(text) : '');
+  return [linesBelow(text, above.to, [`${indent}${name}: ${value}`])];
 }

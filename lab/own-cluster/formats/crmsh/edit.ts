@@ -15,58 +15,72 @@ import { indentAt, insert, lineEnd, linesBelow, replace, startsLine, type Splice
 import {
   clausesOf,
   isPair,
-  lastOf,
   newValue,
   pairsNamed,
   pairsText,
   pairText,
-  statementsIn,
   textBefore,
   valueIn,
   wordsAfter,
   type Clause,
-  type Statement,
-  type Word,
 } from '../words.ts';
 import { currentRole } from '../../model/cib.ts';
+import type { Token } from '../../source.ts';
+import { linesIn } from '../tokens.ts';
+import { withoutPrefix, parseCrmsh } from './syntax.ts';
+import { callsOf } from '../../shell/written-commands.ts';
+import { crmWordsOf } from '../../shell/cluster-commands.ts';
+import { prompt } from '../../shell/transcript.ts';
 
 const resourceKeywords = ['primitive', 'group', 'clone', 'ms', 'master'];
 const constraintKeywords = ['location', 'colocation', 'collocation', 'order'];
 const keywords = [...resourceKeywords, ...constraintKeywords, 'property', 'rsc_defaults', 'op_defaults'];
 const clauseKeywords = ['params', 'meta', 'op', 'op_params', 'op_meta', 'utilization', 'operations'];
 
-/** Returns the statements of the configuration, each from its keyword on. */
-function definitionsIn(text: string): Statement[] {
-  const joined: Statement[] = [];
-  for (const statement of statementsIn(text)) {
-    const isWrapped = isPair(statement[0]) || clauseKeywords.includes(statement[0].text);
-    // In a script, a line that begins with a pair sets a variable.
-    const previous = joined.at(-1);
-    if (isWrapped && previous !== undefined && keywords.includes(previous[0].text))
-      previous.push(...statement);
-    else joined.push(statement);
-  }
-  return joined.flatMap((words) => {
-    const start = words.findIndex((each) => !/^(?:\$|sudo|(?:\S*\/)?crm|-[\w-]+|configure)$/.test(each.text));
-    const [keyword, ...rest] = words.slice(start);
-    return keyword !== undefined && keywords.includes(keyword.text) ? [[keyword, ...rest] as Statement] : [];
+interface Definition {
+  keyword: Token;
+  /** All words, beginning with the keyword. */
+  words: Token[];
+  /** What another statement in this place needs before its keyword, such as `crm configure`. */
+  prefix: string;
+}
+
+const promptOrIndent = new RegExp(`${prompt}|^[ \\t]*`);
+
+/** Returns the statements of the configuration: the arguments of `crm configure`, and all other lines. */
+function definitionsIn(text: string): Definition[] {
+  const calls = callsOf('crm', text).filter((call) => crmWordsOf(call)[0]?.text === 'configure');
+  const ofCalls = calls.flatMap((call) => {
+    const [, keyword, ...rest] = crmWordsOf(call);
+    if (keyword === undefined) return [];
+    const [start = ''] = promptOrIndent.exec(textBefore(text, call)) ?? [];
+    return { keyword, words: [keyword, ...rest], prefix: start + text.slice(call.from, keyword.from) };
   });
+  const linesOfCalls = new Set(calls.map(({ words }) => words[0].at.line));
+  const lines = linesIn(text).map((line) => ({
+    ...line,
+    text: withoutPrefix(line.text).padStart(line.text.length),
+  }));
+  const others = parseCrmsh(lines).flatMap(({ words, at }) => {
+    const [keyword] = words;
+    if (keyword === undefined || linesOfCalls.has(at.line)) return [];
+    return { keyword, words, prefix: textBefore(text, keyword) };
+  });
+  return [...ofCalls, ...others]
+    .filter(({ keyword }) => keywords.includes(keyword.text))
+    .sort((a, b) => a.keyword.from - b.keyword.from);
 }
 
-function definitionOf(text: string, id: string): Statement | undefined {
+function definitionOf(text: string, id: string): Definition | undefined {
   return definitionsIn(text).findLast(
-    ([keyword, name]) => resourceKeywords.includes(keyword.text) && name?.text === id,
+    ({ keyword, words }) => resourceKeywords.includes(keyword.text) && words[1]?.text === id,
   );
 }
 
-/** Writes statements below another one, with the same prefix, such as `crm configure`. */
-function statementsBelow(text: string, statement: Statement, ...added: string[]): Splice {
-  const prefix = textBefore(text, statement[0]);
-  return linesBelow(
-    text,
-    lastOf(statement).to,
-    added.map((each) => prefix + each),
-  );
+const lastOf = ({ keyword, words }: Definition): Token => words.at(-1) ?? keyword;
+
+function statementBelow(text: string, statement: Definition, added: string): Splice {
+  return linesBelow(text, lastOf(statement).to, [statement.prefix + added]);
 }
 
 /**
@@ -94,26 +108,26 @@ export function editCrmsh(text: string, edit: CibEdit, isLast: boolean): Splice[
   }
 }
 
-const hasRule = (words: readonly Word[]): boolean =>
+const hasRule = (words: readonly Token[]): boolean =>
   words.some((each) => /^(?:rule|\$id-ref=)/.test(each.text));
 
 function setDefault(text: string, { kind, name, value }: DefaultEdit, isLast: boolean): Splice[] | undefined {
   const all = definitionsIn(text);
-  const own = all.filter((words) => words[0].text === kind && !hasRule(words));
-  const written = own.flatMap((words) => pairsNamed(words, name));
+  const own = all.filter(({ keyword, words }) => keyword.text === kind && !hasRule(words));
+  const written = own.flatMap(({ words }) => pairsNamed(words, name));
   if (written.length > 0) return written.map((each) => newValue(text, each, name, value));
   if (!isLast) return undefined;
   // Agents keep values of their own in sets of properties with other ids.
-  const isUsual = ([, id]: Statement): boolean =>
+  const isUsual = ({ words: [, id] }: Definition): boolean =>
     kind !== 'property' || !/:$|^\$id=/.test(id?.text ?? '') || /cib-bootstrap/.test(id?.text ?? '');
   const statement = own.find(isUsual);
   if (statement !== undefined) return [pairAtEnd(text, lastOf(statement), pairText(name, value))];
   const last = all.at(-1);
-  return last && [statementsBelow(text, last, `${kind} ${pairText(name, value)}`)];
+  return last && [statementBelow(text, last, `${kind} ${pairText(name, value)}`)];
 }
 
 /** Adds a pair to a statement, in a line of its own if the last pair has one. */
-function pairAtEnd(text: string, last: Word, pair: string): Splice {
+function pairAtEnd(text: string, last: Token, pair: string): Splice {
   return insert(
     last.to,
     startsLine(text, last.from) ? ` \\\n${indentAt(text, last.from)}${pair}` : ` ${pair}`,
@@ -121,8 +135,8 @@ function pairAtEnd(text: string, last: Word, pair: string): Splice {
 }
 
 /** Adds a clause such as `op monitor …` to a statement, in a line of its own if the last clause has one. */
-function clauseAtEnd(text: string, statement: Statement, clause: string): Splice {
-  const keyword = clausesOf(statement, clauseKeywords).at(-1)?.keyword;
+function clauseAtEnd(text: string, statement: Definition, clause: string): Splice {
+  const keyword = clausesOf(statement.words, clauseKeywords).at(-1)?.keyword;
   const hasOwnLine = keyword !== undefined && startsLine(text, keyword.from);
   return insert(
     lastOf(statement).to,
@@ -133,7 +147,7 @@ function clauseAtEnd(text: string, statement: Statement, clause: string): Splice
 function setAttribute(text: string, { kind, id, name, value }: AttributeEdit): Splice[] | undefined {
   const statement = definitionOf(text, id);
   if (statement === undefined) return undefined;
-  const [head, ...rest] = clausesOf(statement, clauseKeywords);
+  const [head, ...rest] = clausesOf(statement.words, clauseKeywords);
   const keyword = kind === 'param' ? 'params' : 'meta';
   // Parameters may follow the agent without the keyword.
   const implicit = kind === 'param' && head?.words.slice(3).some(isPair) === true ? [head] : [];
@@ -159,7 +173,7 @@ function setOperation(text: string, edit: OperationEdit): Splice[] | undefined {
     keyword?.text === 'op' &&
     words[0]?.text === action &&
     currentRole(valueIn(words, 'role')) === currentRole(role);
-  const clauses = clausesOf(statement, clauseKeywords).filter(isWanted);
+  const clauses = clausesOf(statement.words, clauseKeywords).filter(isWanted);
   if (clauses.length === 0) return [clauseAtEnd(text, statement, `op ${action} ${pairsText(options)}`)];
   return clauses.flatMap(({ words }) => {
     const [written] = pairsNamed(words, name);
@@ -186,10 +200,9 @@ function addResource(text: string, { resource, neighbour, position }: ResourceEd
   const definition = primitiveClauses(resource).join(` \\\n${continuationIndent(text)}`);
   const placed = position === undefined ? [] : (placeMember(text, resource.id, position) ?? []);
   // As a command, a group can only name resources that exist.
-  if (beside !== undefined && (group === undefined || beside[0].from < group[0].from))
-    return [statementsBelow(text, beside, definition), ...placed];
-  const [keyword] = group ?? [];
-  return keyword && [insert(keyword.from, `${definition}\n${textBefore(text, keyword)}`), ...placed];
+  if (beside !== undefined && (group === undefined || beside.keyword.from < group.keyword.from))
+    return [statementBelow(text, beside, definition), ...placed];
+  return group && [insert(group.keyword.from, `${definition}\n${group.prefix}`), ...placed];
 }
 
 function continuationIndent(text: string): string {
@@ -199,7 +212,7 @@ function continuationIndent(text: string): string {
 function placeMember(text: string, id: string, position: Position): Splice[] | undefined {
   const statement = definitionOf(text, position.group);
   if (statement === undefined) return undefined;
-  const members = (clausesOf(statement, clauseKeywords)[0]?.words ?? [])
+  const members = (clausesOf(statement.words, clauseKeywords)[0]?.words ?? [])
     .slice(2)
     .filter((each) => !isPair(each));
   const anchor = members.find((each) => each.text === position.member);
@@ -225,8 +238,8 @@ export function constraintStatement({ kind, id, leader, follower }: ConstraintEd
 }
 
 function addConstraint(text: string, edit: ConstraintEdit): Splice[] | undefined {
-  const last = definitionsIn(text).findLast(([keyword]) =>
+  const last = definitionsIn(text).findLast(({ keyword }) =>
     [...resourceKeywords, ...constraintKeywords].includes(keyword.text),
   );
-  return last && [statementsBelow(text, last, constraintStatement(edit))];
+  return last && [statementBelow(text, last, constraintStatement(edit))];
 }

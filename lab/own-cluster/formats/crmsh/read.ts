@@ -2,23 +2,20 @@ import { changesCluster, crmWordsOf } from '../../shell/cluster-commands.ts';
 import { argumentsOf, type ShellCommand, type Text } from '../../model/shell-command.ts';
 import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../../shell/left-out.ts';
 import { prompt } from '../../shell/transcript.ts';
-import { linesOf, statementsOf, withLines, type Line, type Place, type Source } from '../../source.ts';
+import { linesOf, withLines, type Line, type Place, type Source } from '../../source.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import { withoutSecretsOfScript } from '../../shell/expansions.ts';
+import { withoutPrefix, parseCrmsh } from './syntax.ts';
 
 type ScriptLine = Pick<Text, 'text' | 'line'>;
 
-/**
- * Matches the prefix of a statement: `crm configure`, `configure` in a file for crm -f, or crmsh's prompt.
- */
-const prefix = /^[ \t]*(?:(?:(?:sudo )?crm(?: -[\w-]+)* )?configure\b|crm\([^)]*\)configure#)[ \t]*/;
 const definition =
   /^(?:node|primitive|rsc_template|tag|fencing_topology|group|clone|ms|master|coll?ocation|order|location|property|rsc_defaults|op_defaults)$/;
 const promptLine = new RegExp(`${prompt}.*`);
 const sessionCommand = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 
 const plainLine = (line: string): string =>
-  line.replace(prefix, '').replace(sessionCommand, '').replace(promptLine, '').trimEnd();
+  withoutPrefix(line).replace(sessionCommand, '').replace(promptLine, '').trimEnd();
 
 /**
  * Converts a shell script, or a script for `crm -f`, to the format of `crm configure show`. Every line keeps
@@ -92,16 +89,7 @@ function quoted(word: string): string {
  * statement.
  */
 export function crmshCommands(sources: readonly Source[]): { words: string[]; at: Place }[] {
-  // crmsh has words such as #uname, so # starts a comment only at the beginning of a line.
-  const uncommented = (line: string): string => (/^\s*#(?!uname|kind|id\b)/.test(line) ? '' : line);
-  const statements: Line[] = [];
-  for (const statement of sources.flatMap((source) => statementsOf(source, uncommented))) {
-    const last = statements.at(-1);
-    // Rejoin long lines that a mail program or web page has wrapped.
-    if (last !== undefined && /^(?:[\w$-]+=|(?:params|meta|op)\s)/.test(statement.text))
-      last.text += ` ${statement.text}`;
-    else statements.push(statement);
-  }
+  const statements = parseCrmsh(sources.flatMap(linesOf));
   return statements.map(({ text, at }) => ({ words: [text.replace(operation, withAgentOptionsLast)], at }));
 }
 

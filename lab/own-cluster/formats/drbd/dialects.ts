@@ -1,4 +1,6 @@
 import type { Line, Place } from '../../source.ts';
+import type { BlockNode } from '../blocks.ts';
+import { parseDrbd } from './syntax.ts';
 
 /** A statement of drbd.conf: an option (`words;`) or a section (`words { inner }`). */
 interface Statement {
@@ -35,7 +37,9 @@ const droppableFor84 =
  */
 export function withoutSyncer(lines: readonly Line[]): Line[] {
   return toLines(
-    rewrite(parse(lines), (inner) => mergeSections(inner.flatMap(splitSection('syncer', fromSyncer)))),
+    rewrite(parseDrbd(lines).map(statementOf), (inner) =>
+      mergeSections(inner.flatMap(splitSection('syncer', fromSyncer))),
+    ),
   );
 }
 
@@ -52,22 +56,15 @@ export function translateTo84(lines: readonly Line[]): Line[] {
         words: each.words.map((word) => word.replace(/(crm-(?:un)?fence-peer)\.9\.sh/, '$1.sh')),
       };
     });
-  return toLines(rewrite(parse(withoutSyncer(lines)), translate));
+  return toLines(rewrite(parseDrbd(withoutSyncer(lines)).map(statementOf), translate));
 }
 
-function parse(lines: readonly Line[]): Statement[] {
-  const top: Statement[] = [];
-  const open = [top];
-  let statement: Statement | undefined;
-  for (const { text, at } of lines)
-    for (const [token] of text.matchAll(/"(?:[^"\\]|\\.)*"|[{};]|[^\s{};"]+/g)) {
-      if (token === '}' && open.length > 1) open.pop();
-      if (token === '{' && statement !== undefined) open.push((statement.inner = []));
-      if ('{};'.includes(token)) statement = undefined;
-      else if (statement === undefined) open.at(-1)?.push((statement = { words: [token], at }));
-      else statement.words.push(token);
-    }
-  return top;
+function statementOf({ words, children, openedAt, at }: BlockNode): Statement {
+  return {
+    words: words.map(({ text }) => text),
+    at,
+    ...(openedAt !== undefined && { inner: children.map(statementOf) }),
+  };
 }
 
 /** Prints one statement per line. Each line records where its statement is in the user's files. */

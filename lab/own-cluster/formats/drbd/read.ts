@@ -1,20 +1,14 @@
 import { z } from 'zod';
-import {
-  placeText,
-  firstLineOf,
-  unreadable,
-  wordPattern,
-  type Line,
-  type Option,
-  type Place,
-  type Source,
-} from '../../source.ts';
+import { placeText, firstLineOf, unreadable, type Line, type Option, type Source } from '../../source.ts';
 import { ensureWithinLimit } from '../../limits.ts';
 import { Element, attribute, childrenOf, descendantsOf } from '../../../util/xml/element.ts';
 import type { Tools } from '../../tools/sandbox.ts';
 import { translateTo84, withoutSyncer } from './dialects.ts';
 import { joinDrbdFiles } from './includes.ts';
 import type { Drbd, Volume } from '../../model/drbd.ts';
+import { wordOf, blocksNamed, blocksWithin, type BlockNode } from '../blocks.ts';
+import { parseDrbd, namesOf } from './syntax.ts';
+import { groupBy } from '../../../util/group-by.ts';
 
 const Dump = z.object({ config: Element.optional(), error: z.string().default('') });
 const Answer = z.object({ '8.4': Dump, '9': Dump });
@@ -24,21 +18,17 @@ const Answer = z.object({ '8.4': Dump, '9': Dump });
  * read nothing.
  */
 const dummyResource = 'lab-filler';
-/** drbdadm prints the current names of options, but the files may use these older ones. */
-const oldNameByNewName = new Map([
-  ['fence-peer', 'outdate-peer'],
-  ['resync-rate', 'rate'],
-]);
 
 /**
  * Reads the configuration of DRBD with drbdadm. Its output has no line numbers, so each value is looked up in
- * the text.
+ * the files.
  */
 export async function readDrbd(sources: readonly Source[], tools: Tools): Promise<Drbd> {
   const joined = joinDrbdFiles(sources);
   const { lines } = joined;
   const start = firstLineOf(sources[0]?.file);
-  const sections = linesByResource(lines);
+  const blocks = parseDrbd(lines);
+  const sections = groupBy(blocksNamed(blocks, 'resource'), (each) => wordOf(each, 1));
   ensureWithinLimit('the cluster', sections.size, 'DRBD resources');
   const answer = await askDrbdadm(lines, tools);
   const is84 = answer['8.4'].config !== undefined;
@@ -60,25 +50,17 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     );
   }
   const translated = is84 ? answer['8.4'] : (await askDrbdadm(translateTo84(lines), tools))['8.4'];
-  const fromFirstMatch = (pattern: string, among: Line[]): Line[] => {
-    const wanted = new RegExp(pattern);
-    const index = among.findIndex(({ text }) => wanted.test(text));
-    return among.slice(Math.max(0, index));
-  };
-  const placeOf = (name: string, among: Line[]): Place => {
-    const otherName = oldNameByNewName.get(name) ?? `no-${name}`;
-    return fromFirstMatch(`${wordPattern(name)}|${wordPattern(otherName)}`, among)[0]?.at ?? start;
-  };
-  const optionsOf = (parent: Element | undefined, among: Line[]): Option[] =>
-    descendantsOf(parent, 'option').map(({ attributes: { name = '', value = 'yes' } }) => ({
-      name,
-      value,
-      at: placeOf(name, among),
-    }));
-  const common = optionsOf(childrenOf(config, 'common')[0], fromFirstMatch(wordPattern('common'), lines));
+  const optionsOf = (parent: Element | undefined, section: BlockNode | undefined): Option[] =>
+    descendantsOf(parent, 'option').map(({ attributes: { name = '', value = 'yes' } }) => {
+      const [option = section] = blocksWithin(section?.children ?? [], ...namesOf(name), `no-${name}`);
+      return { name, value, at: option?.at ?? start };
+    });
+  const common = optionsOf(childrenOf(config, 'common')[0], blocksNamed(blocks, 'common')[0]);
   const resources = childrenOf(config, 'resource').map((resource) => {
     const name = attribute(resource, 'name');
-    const section = sections.get(name) ?? fromFirstMatch(`resource\\s*"?${wordPattern(name)}`, lines);
+    const [section] = sections.get(name) ?? [];
+    const at = section?.at ?? start;
+    const hostSections = blocksNamed(section?.children ?? [], 'on');
     // DRBD 9 prints the addresses under `connection`, and 8.4 under `host`.
     const peers = childrenOf(resource, 'connection').flatMap((each) => descendantsOf(each, 'host'));
     const addressOf = (host: Element): Element | undefined => {
@@ -90,10 +72,10 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
       address: addressOf(host)?.text ?? '',
       port: Number(attribute(addressOf(host), 'port')),
       volumes: childrenOf(host, 'volume').map(volumeOf),
-      at: fromFirstMatch(`(?<!-)on\\s*"?${wordPattern(attribute(host, 'name'))}`, section)[0]?.at ?? start,
+      at: hostSections.find((each) => wordOf(each, 1) === attribute(host, 'name'))?.at ?? at,
     }));
     const options = [...common, ...optionsOf(resource, section), ...volumeOptions(section)];
-    return { name, hosts, options, at: section[0]?.at ?? start };
+    return { name, hosts, options, at };
   });
   return {
     ...joined,
@@ -105,38 +87,18 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   };
 }
 
-/** Returns the lines from the start of each resource to that of the next. */
-function linesByResource(lines: readonly Line[]): Map<string, Line[]> {
-  const starts = lines.flatMap(({ text }, index) =>
-    [...text.matchAll(/(?<![\w-])resource[\s"]+([\w.-]+)/g)].map(([, name = '']) => ({ name, index })),
-  );
-  const sections = starts.map(
-    ({ name, index }, n) => [name, lines.slice(index, (starts[n + 1]?.index ?? lines.length) + 1)] as const,
-  );
-  return new Map(sections.toReversed());
-}
-
-/**
- * Returns the disk options of individual volumes or hosts, which drbdadm leaves out of its XML. `lines`
- * begins with the resource.
- */
-function volumeOptions(lines: readonly Line[]): Option[] {
-  const found: Option[] = [];
-  const sections: string[] = [];
-  let words: string[] = [];
-  for (const { text, at } of lines)
-    for (const token of text.match(/"[^"]*"|[{};]|[^\s{};"]+/g) ?? []) {
-      const [name = '', value = name.startsWith('no-') ? 'no' : 'yes'] = words;
-      if (token === '{') sections.push(name);
-      if (token === '}' && sections.pop() === 'resource') return found;
-      // lab merges the options of all volumes, and the last value wins. Skip `disk-flushes yes` and
-      // `md-flushes yes`, so that the audit still sees another volume that has flushes switched off.
-      const enablesFlushes = name.endsWith('-flushes') && value === 'yes';
-      if (token === ';' && sections.length > 2 && sections.at(-1) === 'disk' && !enablesFlushes)
-        found.push({ name: name.replace(/^no-/, ''), value, at });
-      words = '{};'.includes(token) ? [] : [...words, token.replaceAll('"', '')];
-    }
-  return found;
+/** Returns the disk options of individual volumes or hosts, which drbdadm leaves out of its XML. */
+function volumeOptions(resource: BlockNode | undefined): Option[] {
+  const inner = (resource?.children ?? []).flatMap(({ children }) => children);
+  const options = blocksWithin(inner, 'disk').flatMap(({ children }) => children);
+  return options.flatMap((option) => {
+    const name = wordOf(option, 0);
+    const value = wordOf(option, 1) || (name.startsWith('no-') ? 'no' : 'yes');
+    // lab merges the options of all volumes, and the last value wins. Skip `disk-flushes yes` and
+    // `md-flushes yes`, so that the audit still sees another volume that has flushes switched off.
+    if (name.endsWith('-flushes') && value === 'yes') return [];
+    return { name: name.replace(/^no-/, ''), value, at: option.at };
+  });
 }
 
 /** What one version of drbdadm returned: the parsed configuration, or else its error message (`refusal`). */

@@ -1,16 +1,19 @@
 import { isIPv4 } from 'node:net';
 import type { Resource, ResourceLine } from '../../model/resource.ts';
 import { ensureWithinLimit } from '../../limits.ts';
-import { secondsOf, statementsOf, unreadable, type Option, type Place, type Source } from '../../source.ts';
+import { secondsOf, unreadable, linesOf, type Option, type Source, type Line } from '../../source.ts';
+import { parseHaCf, parseHaresources } from './syntax.ts';
 
-/** Converts the directives to lower case, because heartbeat ignores their case. */
 export function readHaCf(source: Source): Option[] {
-  return statementsOf(source).map(({ text, at }) => {
-    const [first = '', ...words] = text.split(/[\s,]+/);
-    const option = { name: first.toLowerCase(), value: words.join(' '), at };
-    if (!/^[\w-]+$/.test(first))
-      throw unreadable(at, `'${first}' is not a valid ha.cf directive`, 'write a name, a space and a value');
-    const isTime = /^(?:keepalive|deadtime|warntime|initdead)$/.test(option.name);
+  return parseHaCf(linesOf(source)).map(({ keyword, name, value: { text, at } }) => {
+    const option = { name, value: text.replace(/[\s,]+/g, ' '), at };
+    if (!/^[\w-]+$/.test(keyword))
+      throw unreadable(
+        at,
+        `'${keyword}' is not a valid ha.cf directive`,
+        'write a name, a space and a value',
+      );
+    const isTime = /^(?:keepalive|deadtime|warntime|initdead)$/.test(name);
     const hint = 'write seconds, such as 10, or milliseconds, such as 500ms';
     if (isTime && !(/^[\d.]/.test(option.value) && secondsOf(option.value) >= 0))
       throw unreadable(at, `'${option.value}' is not a valid time`, hint);
@@ -28,15 +31,16 @@ const argumentNames = new Map([
 ]);
 
 export function readHaresources(source: Source): ResourceLine[] {
-  const lines = statementsOf(source).map(({ text, at }) => {
-    const [node = '', ...words] = text.split(/\s+/);
-    return { node, at, resources: words.map((word) => resourceOf(word, at)) };
-  });
+  const lines = parseHaresources(linesOf(source)).map(({ node, resources }) => ({
+    node: node.text,
+    at: node.at,
+    resources: resources.map(resourceOf),
+  }));
   ensureWithinLimit(source.file, lines.flatMap(({ resources }) => resources).length, 'resources');
   return lines;
 }
 
-function resourceOf(word: string, at: Place): Resource {
+function resourceOf({ text: word, at }: Line): Resource {
   const [type = '', ...values] = (/^\d+\.\d/.test(word) ? `IPaddr::${word}` : word).split('::');
   if (!/^\w[\w.@+-]*$/.test(type))
     throw unreadable(at, `'${word}' is not a valid resource`, 'write script::argument::argument');

@@ -3,11 +3,12 @@ import { z } from 'zod';
 import { groupBy } from '../../../util/group-by.ts';
 import { placeText, type Line, type Place, type Source } from '../../source.ts';
 import type { Tools } from '../../tools/sandbox.ts';
-import { blocksOf, nestedBlocks, type NestedBlock } from './syntax.ts';
+import { blocksOf } from './syntax.ts';
 import { include, joinKeepalived, unevaluatedLine } from './includes.ts';
 import { ensureWithinLimits } from './limits.ts';
 import { keepalivedOf } from './read.ts';
 import type { Block, Complaint, ConfigTest, Keepalived } from '../../model/keepalived.ts';
+import { nestedBlocks, type Nested } from '../blocks.ts';
 
 /** The release in the sandbox, and the latest one whose keywords lab knows. */
 export const releases = { tested: '2.2.7', latest: '2.4.3' };
@@ -78,7 +79,7 @@ async function testConfig(
 }
 
 /** Returns the lines that keepalived gets. */
-function testedLines(lines: readonly Line[], all: readonly NestedBlock[]): Line[] {
+function testedLines(lines: readonly Line[], all: readonly Nested<Block>[]): Line[] {
   const leftOut = all.flatMap(({ block, parents }) => {
     const isInList = /^(?:track_|group$)/.test(parents.at(-1)?.name ?? '');
     return !isInList && (untestable.test(block.name) || releaseByKeyword.has(block.name)) ? block : [];

@@ -1,26 +1,28 @@
 import { isOn } from '../../source.ts';
 import type { KeepalivedEdit } from '../edit.ts';
-import { addToBlock, blocksNamed, endsLine, keepalivedBlocks, valueSpan, type Block } from '../blocks.ts';
+import { addToBlock, blocksNamed, endsLine, valueSpan, wordOf, type BlockNode } from '../blocks.ts';
 import { insert, replace, type Splice } from '../splice.ts';
+import { linesIn } from '../tokens.ts';
+import { parseKeepalived } from './syntax.ts';
 
 /** Sets an option of a vrrp_script, or of every vrrp_instance. */
 export function editKeepalived(text: string, edit: KeepalivedEdit): Splice[] {
   const { script, name, value } = edit;
   if (name === 'nopreempt' && !isOn(value)) return [];
-  const blocks = blocksNamed(keepalivedBlocks(text), script === undefined ? 'vrrp_instance' : 'vrrp_script');
-  return blocks
-    .filter(({ words }) => script === undefined || words[1]?.text === script)
+  const { blocks } = parseKeepalived(linesIn(text));
+  return blocksNamed(blocks, script === undefined ? 'vrrp_instance' : 'vrrp_script')
+    .filter((block) => script === undefined || wordOf(block, 1) === script)
     .flatMap((block) => setOption(text, block, edit));
 }
 
-function setOption(text: string, block: Block, { name, value }: KeepalivedEdit): Splice[] {
+function setOption(text: string, block: BlockNode, { name, value }: KeepalivedEdit): Splice[] {
   const written = blocksNamed(block.children, name);
   if (written.length > 0)
     return name === 'nopreempt' ? [] : written.map((each) => replace(valueSpan(each), value));
   const line = name === 'nopreempt' ? name : `${name} ${value}`;
   // keepalived ignores nopreempt and preempt_delay with `state MASTER`.
   const asBackup = blocksNamed(name.includes('preempt') ? block.children : [], 'state')
-    .filter(({ words }) => words[1]?.text === 'MASTER')
+    .filter((each) => wordOf(each, 1) === 'MASTER')
     .map((each) => replace(valueSpan(each), 'BACKUP'));
   const after = blocksNamed(block.children, 'priority').find(({ to }) => endsLine(text, to));
   const start = block.openedAt ?? block.to;

@@ -1,48 +1,39 @@
 // The syntax of keepalived.conf: blocks, options and lists.
 import { withoutSecrets } from '../../../util/text/secrets.ts';
-import { statementsOf, unreadable, type Line, type Option } from '../../source.ts';
+import type { Line, Option } from '../../source.ts';
 import type { Section, Block } from '../../model/keepalived.ts';
+import { tokensIn } from '../tokens.ts';
+import { blockTreeOf, type BlockNode, type BlockTree } from '../blocks.ts';
 
-/** keepalived's own blocks are at most five deep. */
-const maxDepth = 50;
+/** A backslash continues only the definition of a parameter, whose text keepalived does not parse there. */
+const longParameter = /^[ \t]*(?:@\S+[ \t]+)?\$\w+[ \t]*=(?:.*\\[ \t]*\n)+.*/;
+const word = /(?:"[^"\n]*"|[^\s{}#!])+/;
+const token = new RegExp(String.raw`${longParameter.source}|[#!].*|[{}\n]|${word.source}`, 'gm');
 
-export function blocksOf(lines: Line[]): Block[] {
-  const top: Block[] = [];
-  const open: Block[] = [];
-  const stripComment = (line: string): string => line.replace(/("[^"]*")|[#!].*/g, '$1');
-  for (const { text, at } of statementsOf(lines, stripComment))
-    for (const part of text.match(/[{}]|(?:"[^"]*"|[^{}])+/g) ?? []) {
-      const siblings = open.at(-1)?.children ?? top;
-      const [name = '', ...words] = part.trim().replace(/["']/g, '').split(/\s+/);
-      const written = part.trim().replace(/^\S+\s*/, '');
-      if (name === '{') {
-        if (open.length >= maxDepth)
-          throw unreadable(at, 'the blocks are nested too deeply', 'add the missing }');
-        open.push(siblings.at(-1) ?? { name, value: '', written: '', at, children: [] });
-      } else if (name === '}') {
-        const closed = open.pop();
-        if (closed === undefined) throw unreadable(at, 'this } closes no block', 'remove it');
-        closed.end = at;
-      } else if (name !== '') siblings.push({ name, value: words.join(' '), written, at, children: [] });
-    }
-  const [unclosed] = open;
-  if (unclosed !== undefined)
-    throw unreadable(unclosed.at, `the block ${unclosed.name} does not end`, 'add a }');
-  return top;
+export function parseKeepalived(lines: readonly Line[]): BlockTree {
+  const tokens = tokensIn(lines, token).filter(({ text }) => !/^[#!]/.test(text));
+  return blockTreeOf(tokens, '\n');
 }
 
-export interface NestedBlock {
-  block: Block;
-  /** The blocks that contain it, the outermost first. */
-  parents: Block[];
-}
-
-/** Returns the blocks and options of all levels, in the order of the file. */
-export function nestedBlocks(blocks: readonly Block[], parents: Block[] = []): NestedBlock[] {
-  return blocks.flatMap((block) => [
-    { block, parents },
-    ...nestedBlocks(block.children, [...parents, block]),
-  ]);
+/** @throws UnreadableError if a brace has no partner */
+export function blocksOf(lines: readonly Line[]): Block[] {
+  const { blocks, error } = parseKeepalived(lines);
+  if (error !== undefined) throw error;
+  const whole = lines.map(({ text }) => text).join('\n');
+  const blockOf = ({ from, words, at, children, end }: BlockNode): Block => {
+    const code = whole.slice(from, words.at(-1)?.to).trim();
+    const [name = '', ...values] = code.replace(/["']/g, '').split(/\s+/);
+    const written = code.replace(/^\S+\s*/, '');
+    return {
+      name,
+      value: values.join(' '),
+      written,
+      at,
+      children: children.map(blockOf),
+      ...(end && { end }),
+    };
+  };
+  return blocks.map(blockOf);
 }
 
 /** Each line of a list, such as virtual_ipaddress, becomes an option with the name of that list. */

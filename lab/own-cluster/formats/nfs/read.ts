@@ -1,6 +1,15 @@
 import { basename } from 'node:path/posix';
-import { optionOf, statementsOf, unreadable, type Line, type Option, type Source } from '../../source.ts';
+import {
+  optionOf,
+  statementsOf,
+  unreadable,
+  linesOf,
+  type Line,
+  type Option,
+  type Source,
+} from '../../source.ts';
 import type { Export } from '../../model/nfs.ts';
+import { parseNfsConf } from './syntax.ts';
 
 export function readExports(source: Source): Export[] {
   return statementsOf(source).flatMap(({ text, at }) => {
@@ -61,15 +70,11 @@ export function readNfsConf(
   });
 }
 
-function optionsOf(source: Source, initialSection: string): Option[] {
-  let section = initialSection;
-  return statementsOf(source).flatMap(({ text, at }) => {
-    const header = /^\[\s*([\w-]+).*\]$/.exec(text)?.[1];
-    section = header ?? section;
-    if (header !== undefined || text.startsWith(';')) return [];
-    const [, name, value = ''] = /^([\w.-]+)\s*=\s*"?(.*?)"?$/.exec(text) ?? [];
-    if (name === undefined)
+function optionsOf(source: Source, firstSection: string): Option[] {
+  return parseNfsConf(linesOf(source), firstSection).flatMap(({ section, isHead, option, text, at }) => {
+    if (isHead) return [];
+    if (option === undefined)
       throw unreadable(at, `'${text}' is neither a section nor an option`, 'write name=value');
-    return [{ name: `${section}.${name}`.toLowerCase(), value, at }];
+    return { name: `${section}.${option.name}`, value: option.value.text.replace(/^"|"$/g, ''), at };
   });
 }

@@ -16,12 +16,13 @@ import {
   pairsNamed,
   pairsText,
   pairText,
-  statementsIn,
   textBefore,
   valueIn,
   wordsAfter,
-  type Word,
 } from '../words.ts';
+import type { Token } from '../../source.ts';
+import { callsOf, type WrittenCommand } from '../../shell/written-commands.ts';
+import { pcsWordsOf } from '../../shell/cluster-commands.ts';
 
 /**
  * Returns the arguments of each call of pcs that makes an edit.
@@ -72,20 +73,13 @@ export const hasOldSyntax = (text: string): boolean =>
   /\bdefaults +[\w-]+=|\bresource master\b|--master\b/.test(text);
 
 interface PcsCall {
-  /** The word `pcs`, followed by `-f file` if the command has that. */
-  program: [Word, ...Word[]];
-  words: Word[];
+  command: WrittenCommand;
+  /** Its arguments, without options such as `-f file`. */
+  words: Token[];
 }
 
-function callsIn(text: string): PcsCall[] {
-  return statementsIn(text).flatMap((statement): PcsCall[] => {
-    const start = statement.findIndex((each) => !/^(?:\$|sudo)$/.test(each.text));
-    const [pcs, ...rest] = statement.slice(start);
-    if (pcs === undefined || !/^(?:\S*\/)?pcs$/.test(pcs.text)) return [];
-    const fileWords = rest[0]?.text === '-f' ? 2 : 0;
-    return [{ program: [pcs, ...rest.slice(0, fileWords)], words: rest.slice(fileWords) }];
-  });
-}
+const callsIn = (text: string): PcsCall[] =>
+  callsOf('pcs', text).map((command) => ({ command, words: pcsWordsOf(command) }));
 
 const startsWith = ({ words }: PcsCall, pattern: RegExp): boolean =>
   pattern.test(words.map(({ text }) => `${text} `).join(''));
@@ -113,7 +107,12 @@ const defaultCommands = {
   op_defaults: /^resource op defaults (?!set )/,
 };
 
-function replaced(text: string, written: readonly Word[], name: string, value: string): Splice[] | undefined {
+function replaced(
+  text: string,
+  written: readonly Token[],
+  name: string,
+  value: string,
+): Splice[] | undefined {
   return written.length === 0 ? undefined : written.map((each) => newValue(text, each, name, value));
 }
 
@@ -154,7 +153,7 @@ function setAttribute(text: string, { kind, id, name, value }: AttributeEdit): S
 }
 
 function setOperation(text: string, { id, action, role, name, value }: OperationEdit): Splice[] | undefined {
-  const operations: Word[][] = [];
+  const operations: Token[][] = [];
   // One `op` may be followed by several operations.
   for (const word of clausesAbout(text, id).flatMap((each) => (each.kind === 'op' ? each.words : [])))
     if (isPair(word)) operations.at(-1)?.push(word);
@@ -173,24 +172,23 @@ function setOperation(text: string, { id, action, role, name, value }: Operation
 export function addPcsCommands(text: string, calls: readonly string[]): Splice[] {
   const configures =
     /^(?:(?:resource|stonith|constraint|property) (?!show|status|config|cleanup)\S|cluster \S*push)/;
-  const last = callsIn(text).findLast((each) => startsWith(each, configures));
-  const prefix = last && textBefore(text, last.program[0]);
-  const later = text.slice(last?.words.at(-1)?.to ?? 0);
-  // An indented command is part of a loop, a condition or a function, and a script may also have commands that
-  // lab cannot see here, such as `$PCS`.
+  const last = callsIn(text).findLast((each) => startsWith(each, configures))?.command;
+  const prefix = last === undefined ? '' : textBefore(text, last.words[0]);
+  // A later loop or condition may have commands that lab cannot see here, such as `$PCS`.
   if (
-    last === undefined ||
-    prefix === undefined ||
+    last?.isTopLevel !== true ||
     /^\s|[;&|]/.test(prefix) ||
-    /^\s*(?:done|fi|\})/m.test(later)
+    /^\s*(?:done|fi|\})/m.test(text.slice(last.to))
   ) {
     const exit = /^exit\b.*\s*$(?![^])/m.exec(text);
     const lines = calls.map((each) => `pcs ${each}`);
     return [exit ? insert(lineStart(text, exit.index), `${lines.join('\n')}\n`) : linesAtEnd(text, lines)];
   }
-  const program = text.slice(last.program[0].from, last.program.at(-1)?.to);
-  const lines = calls.map((each) => `${prefix}${program} ${each}`);
-  return [linesBelow(text, last.words.at(-1)?.to ?? 0, lines)];
+  const program = last.words
+    .filter((word, n, all) => n === 0 || word.text === '-f' || all[n - 1]?.text === '-f')
+    .map(({ from, to }) => text.slice(from, to));
+  const lines = calls.map((each) => `${prefix}${program.join(' ')} ${each}`);
+  return [linesBelow(text, last.to, lines)];
 }
 
 /** Sets an option of Corosync in `pcs cluster setup`; undefined if the script lacks that command. */

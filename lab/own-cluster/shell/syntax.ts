@@ -5,10 +5,10 @@ import { prompt } from './transcript.ts';
 
 export interface Parsed {
   tree: ParsedScript;
-  /** The lines that were parsed: without prompts, and empty in place of prose. */
-  lines: readonly string[];
   /** Returns the line of the user's file for a position in the tree. */
   lineAt: (position: number) => number;
+  /** Returns the position in the joined lines of the script, which has prompts and prose that the tree lacks. */
+  positionOf: (position: number) => number;
   /** The first syntax error. The tree may lack everything after it. */
   error: { message: string; line: number } | undefined;
 }
@@ -36,12 +36,19 @@ export function parseScript(script: readonly NumberedLine[]): Parsed {
   for (let skipped = 0; ; skipped++) {
     const tree = parse(lines.join('\n'));
     const indexAt = lineIndexer(lines);
-    const lineAt = (position: number): number => script[indexAt(position)]?.line ?? 1;
     const [error] = tree.errors ?? [];
-    if (error === undefined) return { tree, lines, lineAt, error };
-    const index = indexAt(error.pos);
-    if (!isProse(lines[index] ?? '') || skipped === maxProseLines)
-      return { tree, lines, lineAt, error: { message: error.message, line: lineAt(error.pos) } };
+    const index = indexAt(error?.pos ?? 0);
+    if (error === undefined || !isProse(lines[index] ?? '') || skipped === maxProseLines) {
+      let removed = 0;
+      const shifts = script.map(({ text }, n) => (removed += text.length - (lines[n]?.length ?? 0)));
+      const lineAt = (position: number): number => script[indexAt(position)]?.line ?? 1;
+      return {
+        tree,
+        lineAt,
+        positionOf: (position) => position + (shifts[indexAt(position)] ?? 0),
+        error: error && { message: error.message, line: lineAt(error.pos) },
+      };
+    }
     lines[index] = '';
   }
 }
