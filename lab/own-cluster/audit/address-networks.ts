@@ -5,9 +5,10 @@ import { wordsOf } from '../model/heartbeat.ts';
 import { hostEntriesOf } from '../formats/hosts.ts';
 import { hasPlaceholder } from '../placeholders.ts';
 import { clusterMembersOf, corosyncOf, nodeLists, shortName } from '../nodes.ts';
-import { managerOf, resourcesOf } from '../resources.ts';
+import { resourcesOf } from '../resources.ts';
 import { valueOf, type Line } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
+import { managerFactsOf } from '../managers.ts';
 
 /**
  * States the assumption for service addresses that are in no network in which the files show the servers. The
@@ -15,7 +16,7 @@ import { listed } from '../../util/text/counted.ts';
  */
 export function aboutNetworks({ configurations }: OwnCluster): Line[] {
   const [configuration] = configurations;
-  if (managerOf(configuration) === 'keepalived') return [];
+  if (managerFactsOf(configuration)?.hasAgents === false) return [];
   const needCard = resourcesOf(configuration, 'address').filter(({ type, params }) => {
     const ip = valueOf(params, 'ip') ?? '';
     const hasCard = ['nic', 'cidr_netmask'].every((name) => valueOf(params, name) !== undefined);

@@ -16,6 +16,7 @@ import { dataGapsOf } from './data/unknown-data.ts';
 import { unpromotedUsers } from './storage.ts';
 import { idleSources } from './unused-files.ts';
 import { groupBy } from '../../util/group-by.ts';
+import { managerFactsOf } from '../managers.ts';
 
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
 const addByHandRemedy = "'lab collect' did not copy this. If the servers have it, add it to the folder.";
@@ -97,16 +98,16 @@ function missingOfManager(
   { placeholders }: OwnCluster,
 ): string[] {
   const { haCf, corosync, cib } = configuration;
-  const manager = managerOf(configuration);
+  const manager = managerFactsOf(configuration);
   if (manager === undefined)
     return [`The cluster resources are unknown: ${filesWithResources(configuration)} is missing`];
   // What lab has left out has a finding of its own, and may contain the resources.
   const hasNoResource = resources.length === 0 && cib?.isPartial !== true && placeholders.length === 0;
   const texts = hasNoResource ? ['No resource that serves clients was found'] : [];
-  if (manager === 'heartbeat' && wordsOf(haCf, 'node').length === 0)
+  if (managerOf(configuration) === 'heartbeat' && wordsOf(haCf, 'node').length === 0)
     texts.push('ha.cf is missing or names no node, so nodes and fencing are unknown');
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
-  if (manager === 'pacemaker' && corosync === undefined && haCf === undefined && !isSetUpByPcs)
+  if (manager.usesCorosync && corosync === undefined && haCf === undefined && !isSetUpByPcs)
     texts.push('corosync.conf is missing, so quorum and links are unknown');
   return texts;
 }
@@ -207,7 +208,8 @@ function missingOfKeepalived(configuration: Configuration): Gap[] {
   // file.
   const isFollowed = (text: string): boolean => isCollected(configuration) && /^[^{]*\*[^{]*$/.test(text);
   const missingIncludes = lines.filter(({ text }) => include.test(text) && !isFollowed(text));
-  const mounts = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'filesystem') : [];
+  const mounts =
+    managerFactsOf(configuration)?.hasAgents === false ? resourcesOf(configuration, 'filesystem') : [];
   const withoutDevice = mounts.filter((each) => deviceOf(each) === undefined);
   return [
     ...missingScripts.map(({ text, at }) => ({ text: `The script ${text} is not among the files`, at })),

@@ -11,6 +11,7 @@ import { canFailOver, outcomeOf, resourcesOn } from './ask/outcome.ts';
 import { keepsFromStarting, type AuditFinding } from './finding.ts';
 import { words } from './known-options.ts';
 import { maskRow, type Row } from './summary.ts';
+import { managerFactsOf } from '../managers.ts';
 
 /** ask-scheduler.py fails only this many services one at a time. The other results may affect each other. */
 const servicesThatFailAlone = 8;
@@ -32,8 +33,7 @@ export function failureOutcomes(
   { simulations }: Answers,
   findings: readonly AuditFinding[],
 ): Row[] {
-  const manager = managerOf(configuration);
-  if (manager !== 'pacemaker' && manager !== 'heartbeat') return [];
+  if (managerFactsOf(configuration)?.hasAgents !== true) return [];
   const idsAmong = (some: readonly AuditFinding[]): string =>
     [...new Set(some.map(({ id }) => id))].join(', ');
   const fatal = findings.filter(keepsFromStarting);
@@ -43,7 +43,7 @@ export function failureOutcomes(
   // Without a device the real cluster does not start, but the simulation does, because it gets a dummy.
   const hasDevice =
     resourcesOf(configuration, 'fence').length > 0 || watchdogPropertyOf(configuration) !== undefined;
-  if (manager === 'pacemaker' && !hasDevice && !isFencingOff(configuration)) {
+  if (configuration.cib !== undefined && !hasDevice && !isFencingOff(configuration)) {
     const fencing = isFencingUnknown(configuration) ? 'may be on' : 'is on';
     return [['any', `unknown, because fencing ${fencing} and lab has found no fence device`]];
   }

@@ -1,13 +1,14 @@
 import type { Configuration } from '../cluster.ts';
-import { managerOf, resourcesOf } from '../resources.ts';
+import { resourcesOf } from '../resources.ts';
 import { optionOf, valueOf, type Option } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { drbdOptionLists, quorumOf } from './replication.ts';
+import { managers, managerFactsOf, type ManagerFacts } from '../managers.ts';
 
 /** What protects one DRBD resource against a takeover with old data. */
 interface Protection {
   configuration: Configuration;
-  manager: ReturnType<typeof managerOf>;
+  manager: ManagerFacts | undefined;
   /** Undefined if the files only have a `common` section. */
   resource: NonNullable<Configuration['drbd']>['resources'][number] | undefined;
   options: Option[];
@@ -39,7 +40,7 @@ export const staleDataProtection: Rule = (configuration) =>
     const policy = optionOf(options, 'fencing');
     const protection: Protection = {
       configuration,
-      manager: managerOf(configuration),
+      manager: managerFactsOf(configuration),
       resource: configuration.drbd?.resources[n],
       options,
       policy: policy?.value === 'dont-care' ? undefined : policy,
@@ -60,10 +61,13 @@ const keepalivedRemedy =
 const unlessMissing = ({ hasAllFiles }: Protection): string =>
   hasAllFiles ? '' : ', unless a missing file sets one';
 
-function suitableHandler({ manager }: Protection): string {
-  return manager === 'heartbeat'
-    ? 'drbd-peer-outdater, with dopd in ha.cf'
-    : 'crm-fence-peer.sh, or crm-fence-peer.9.sh for DRBD 9';
+/** Returns undefined if DRBD has no handler for the cluster manager. An unknown one counts as Pacemaker. */
+const suitableHandler = ({ manager = managers.pacemaker }: Protection): string | undefined =>
+  manager.fencePeerHandler;
+
+function handlerRemedy(verb: 'Add' | 'Use', protection: Protection): string {
+  const handler = suitableHandler(protection);
+  return handler === undefined ? keepalivedRemedy : `${verb} the handler ${handler}.`;
 }
 
 /**
@@ -84,14 +88,14 @@ function quorumOfTwo({ quorum, resource }: Protection): AuditFinding | undefined
 
 function policyWithoutHandler(protection: Protection): AuditFinding | undefined {
   const { configuration, manager, policy, handler, hasAllFiles } = protection;
-  const runsWithoutPacemaker = manager === 'heartbeat' || manager === 'keepalived';
+  const runsWithoutPacemaker = manager !== undefined && configuration.cib === undefined;
   const lacksPacemaker = runsWithoutPacemaker && handler?.value.includes('crm-fence-peer') === true;
   if (policy === undefined || (handler !== undefined && !lacksPacemaker)) return undefined;
   const qualifier = lacksPacemaker ? ' that works without Pacemaker' : unlessMissing(protection);
   return finding('policy-without-handler', seriousIf(hasAllFiles), policy.at, {
     message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler${qualifier}.`,
     consequence: 'It cannot mark a lost peer as outdated, so it refuses the promotion or blocks all writes.',
-    remedy: manager === 'keepalived' ? keepalivedRemedy : `Add the handler ${suitableHandler(protection)}.`,
+    remedy: handlerRemedy('Add', protection),
     about: resourcesOf(configuration, 'drbd').flatMap(({ id, type }) => [id, type]),
     set: twinSettings(protection, 'fence-peer=/usr/lib/drbd/crm-fence-peer.sh', unfencing),
   });
@@ -112,17 +116,16 @@ function handlerWithoutDopd(protection: Protection): AuditFinding | undefined {
   });
 }
 
-function lacksDopd({ configuration: { haCf, corosync }, manager }: Protection): boolean {
-  if (haCf === undefined) return corosync !== undefined || manager === 'keepalived';
+function lacksDopd(protection: Protection): boolean {
+  const { haCf, corosync } = protection.configuration;
+  if (haCf === undefined) return corosync !== undefined || suitableHandler(protection) === undefined;
   return !haCf.some(({ name, value }) => name === 'respawn' && value.includes('dopd'));
 }
 
 function remedyWithoutDopd(protection: Protection): string {
   if (protection.configuration.haCf !== undefined)
     return "Add 'respawn hacluster /usr/lib/heartbeat/dopd' and 'apiauth dopd gid=haclient uid=hacluster' to ha.cf.";
-  return protection.manager === 'keepalived'
-    ? keepalivedRemedy
-    : `Use the handler ${suitableHandler(protection)}.`;
+  return handlerRemedy('Use', protection);
 }
 
 function neverUnfenced(protection: Protection): AuditFinding | undefined {
@@ -143,7 +146,7 @@ function neverUnfenced(protection: Protection): AuditFinding | undefined {
 }
 
 function handlerNeverCalled(protection: Protection): AuditFinding | undefined {
-  const { manager, options, policy, handler, quorum, hasAllFiles } = protection;
+  const { options, policy, handler, quorum, hasAllFiles } = protection;
   if (policy !== undefined || handler === undefined) return undefined;
   const exception = hasAllFiles ? '' : ', unless a missing file sets a policy';
   const message = `DRBD has a fence-peer handler, but no fencing policy, so the handler is never called${exception}.`;
@@ -159,7 +162,8 @@ function handlerNeverCalled(protection: Protection): AuditFinding | undefined {
       set,
     });
   // With a policy, the handlers that come with DRBD would fail under keepalived.
-  const isUseless = manager === 'keepalived' && /crm-fence-peer|drbd-peer-outdater/.test(handler.value);
+  const isUseless =
+    suitableHandler(protection) === undefined && /crm-fence-peer|drbd-peer-outdater/.test(handler.value);
   return finding('handler-never-called', seriousIf(hasAllFiles), handler.at, {
     message,
     consequence: staleTakeover,
@@ -172,12 +176,12 @@ function noProtection(protection: Protection): AuditFinding | undefined {
   const { manager, resource, policy, quorum, hasAllFiles } = protection;
   if (resource === undefined || policy !== undefined || quorum !== undefined) return undefined;
   // There is no fence-peer handler for keepalived; `promotesStaleData` in keepalived.ts covers that case.
-  if (manager === 'keepalived') return undefined;
+  if (suitableHandler(protection) === undefined) return undefined;
   return finding('stale-takeover', seriousIf(hasAllFiles && manager !== undefined), resource.at, {
     message: `${resource.name} has neither a fencing policy nor quorum${unlessMissing(protection)}.`,
     consequence:
       'If replication fails first, a standby with old data can take over, and acknowledged writes are lost.',
-    remedy: `${addPolicy} Use the handler ${suitableHandler(protection)}.`,
+    remedy: `${addPolicy} ${handlerRemedy('Use', protection)}`,
     set: twinSettings(protection, 'fencing=resource-only'),
   });
 }

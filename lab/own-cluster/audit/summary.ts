@@ -18,6 +18,7 @@ import { valueOf } from '../source.ts';
 import { counted, listed } from '../../util/text/counted.ts';
 import { possibleStarts } from './placement.ts';
 import { serversOf } from './vrrp/servers.ts';
+import { managerFactsOf } from '../managers.ts';
 
 export type Row = readonly [label: string, text: string];
 
@@ -27,15 +28,15 @@ export const maskRow = ([label, text]: Row): Row => [maskPlaceholders(label), ma
 /** Returns a summary of the cluster as lab has understood it, so that the user can check it. */
 export function clusterSummary(cluster: OwnCluster, { simulations }: Answers): Row[] {
   const [configuration] = cluster.configurations;
-  const manager = managerOf(configuration);
   const nodes =
     [clusterMembersOf(configuration), ...nodeLists(configuration)].find(({ length }) => length > 0) ?? [];
   const links = hasUnknownMembers(configuration) ? undefined : linksOf(configuration);
   const starts = simulations?.byNode.map(({ start }) => start) ?? possibleStarts(configuration, {});
   const [start = []] = starts.toSorted((a, b) => b.length - a.length);
-  const otherNames = manager === 'keepalived' ? keepalivedNodes(cluster) : ringAddresses(configuration);
+  const otherNames =
+    managerOf(configuration) === 'keepalived' ? keepalivedNodes(cluster) : ringAddresses(configuration);
   const names = nodes.map(({ name }) => name).join(', ') || otherNames.join(', ');
-  const managerName = manager === 'pacemaker' ? 'Pacemaker' : (manager ?? 'no cluster manager');
+  const managerName = managerFactsOf(configuration)?.title ?? 'no cluster manager';
   const rows: Row[] = [
     [
       'nodes',
@@ -60,8 +61,7 @@ function keepalivedNodes(cluster: OwnCluster): string[] {
 function quorumText(configuration: Configuration): string {
   const votes = votesOf(configuration);
   const policy = valueOf(configuration.cib?.properties, 'no-quorum-policy');
-  const manager = managerOf(configuration);
-  if (manager === 'heartbeat' || manager === 'keepalived') return 'none';
+  if (managerFactsOf(configuration)?.usesCorosync === false) return 'none';
   if (hasUnknownMembers(configuration)) return unknown;
   const isSetUpByPcs = configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0;
   const textIfNoFile = isSetUpByPcs ? 'as configured by pcs cluster setup' : unknown;
@@ -94,7 +94,8 @@ function fencingText(configuration: Configuration): string {
     ),
   ];
   const unfenceableNodes = unfenceable(configuration);
-  const mayLackFiles = cib?.isPartial ?? (haCf === undefined && managerOf(configuration) !== 'keepalived');
+  const mayLackFiles =
+    cib?.isPartial ?? (haCf === undefined && managerFactsOf(configuration)?.canFence !== false);
   if (devices.length === 0) return mayLackFiles ? unknown : 'no device';
   return `${listed(devices, 5)}${unfenceableNodes.length === 0 ? '' : `; none for ${unfenceableNodes.join(' and ')}`}`;
 }

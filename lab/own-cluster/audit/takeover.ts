@@ -26,6 +26,7 @@ import { causeOf } from './takeover-causes.ts';
 import { keepsData } from './data/keeps-data.ts';
 import { isApartOnPurpose } from './kept-apart.ts';
 import { unwatchedProgramOf } from './unwatched-service.ts';
+import { managerFactsOf } from '../managers.ts';
 
 export const noTakeover: Rule = (configuration, toolResults) => {
   const { byNode: simulations = [], otherPlacements = [] } = toolResults.simulations ?? {};
@@ -206,7 +207,7 @@ export const notMonitored: Rule = (configuration, _, cluster) => {
   const services = servicesOf(configuration).filter(
     (each) => serviceKinds.includes(kindOf(each)) || each.agent.startsWith('systemd:'),
   );
-  if (manager !== 'pacemaker') {
+  if (managerFactsOf(configuration)?.monitorsResources !== true) {
     const { instances = [], checks = [] } = configuration.keepalived ?? {};
     const tracks = instances.some(({ options }) =>
       options.some(

@@ -8,6 +8,7 @@ import { groupBy } from '../../util/group-by.ts';
 import { managesStorage } from './data/keeps-data.ts';
 import { memoised } from '../../util/memoised.ts';
 import { finding, type AuditFinding } from './finding.ts';
+import { managerFactsOf } from '../managers.ts';
 
 interface UnusedFile {
   file: string;
@@ -53,18 +54,20 @@ export function idleSources({ configurations }: OwnCluster): UnusedFile[] {
 }
 
 function whyIdle(configuration: Configuration, source: Source): string | undefined {
-  const manager = managerOf(configuration);
+  const manager = managerFactsOf(configuration);
   if (manager === undefined) return undefined;
   switch (source.kind) {
     case 'verbatim':
       return isCalled(configuration, source) ? undefined : 'no resource, handler or script calls it';
     case 'fstab':
-      return manager === 'keepalived' || resourcesOf(configuration).some(managesStorage)
+      return !manager.hasAgents || resourcesOf(configuration).some(managesStorage)
         ? undefined
         : 'no script of the cluster mounts by fstab';
     case 'sbd':
     case 'corosync':
-      return manager === 'pacemaker' ? undefined : `the cluster is managed by ${manager}, not by Pacemaker`;
+      return manager.usesCorosync
+        ? undefined
+        : `the cluster is managed by ${manager.title}, not by Pacemaker`;
     case 'nfs.conf':
     case 'nfs-variables':
     case 'nfs-state': {
@@ -72,9 +75,9 @@ function whyIdle(configuration: Configuration, source: Source): string | undefin
       return hasNfs ? undefined : 'the cluster has no NFS server';
     }
     case 'keepalived':
-      return manager === 'keepalived'
+      return managerOf(configuration) === 'keepalived'
         ? undefined
-        : `lab tests one cluster manager, and here that is ${manager}`;
+        : `lab tests one cluster manager, and here that is ${managerOf(configuration) ?? ''}`;
     default:
       return undefined;
   }

@@ -8,6 +8,7 @@ import { keepsData } from './data/keeps-data.ts';
 import { hasStorage } from './data/unknown-data.ts';
 import { finding, type AuditFinding } from './finding.ts';
 import { serversOf, unknownLine, type Server } from './vrrp/servers.ts';
+import { managers } from '../managers.ts';
 
 /** A check that is misplaced, that no instance tracks, or that only some servers have, has a finding of its own. */
 function mayCheckService({ keepalived }: Server): boolean {
@@ -51,16 +52,10 @@ export function unwatchedProgramOf(cluster: OwnCluster): string | undefined {
   return sighted('stateless') ?? sighted('store') ?? started?.id;
 }
 
-const managers = {
-  keepalived: {
-    name: 'keepalived',
-    remedy: 'Define a vrrp_script that tests it, and name that in track_script on all servers.',
-  },
-  pacemaker: {
-    name: 'Pacemaker',
-    remedy: 'Make it a resource with a monitor, and colocate the address with it.',
-  },
-  heartbeat: { name: 'heartbeat', remedy: 'Let mon or monit watch it, or use Pacemaker.' },
+const remedies = {
+  keepalived: 'Define a vrrp_script that tests it, and name that in track_script on all servers.',
+  pacemaker: 'Make it a resource with a monitor, and colocate the address with it.',
+  heartbeat: 'Let mon or monit watch it, or use Pacemaker.',
 };
 
 export function unwatchedService(cluster: OwnCluster): AuditFinding[] {
@@ -70,12 +65,11 @@ export function unwatchedService(cluster: OwnCluster): AuditFinding[] {
   const addresses = resourcesOf(configuration, 'address');
   const at = (configuration.keepalived?.instances[0] ?? addresses[0])?.at;
   if (program === undefined || manager === undefined || at === undefined) return [];
-  const { name, remedy } = managers[manager];
   return [
     finding('unwatched', 'warning', at, {
-      message: `${name} watches the servers, but not ${program}.`,
+      message: `${managers[manager].title} watches the servers, but not ${program}.`,
       consequence: `If it dies, its server keeps ${listed(addresses.map(({ id }) => id))}, and clients are refused unless another program restarts it.`,
-      remedy,
+      remedy: remedies[manager],
     }),
   ];
 }

@@ -43,3 +43,12 @@ export interface Started {
   params: Readonly<Record<string, string | undefined>>;
   at: Place;
 }
+
+/** Returns the resource that stands for what a script starts. */
+export function scriptedResource({ type, params: named, at }: Started): Resource {
+  const params = Object.entries(named).flatMap(([name, value]) =>
+    value === undefined ? [] : { name, value, at },
+  );
+  const id = params[0]?.value ?? type;
+  return { id, agent: `script:${type}`, type, params, meta: [], operations: [], parents: [], at };
+}

@@ -1,8 +1,8 @@
 // Finds what the user's own scripts, agents and units promote and mount when the cluster starts them.
 import { basename } from 'node:path/posix';
 import type { Configuration } from '../cluster.ts';
-import type { Resource, Started } from '../model/resource.ts';
-import { kindOf, managerOf, resourcesOf } from '../resources.ts';
+import { scriptedResource, type Resource } from '../model/resource.ts';
+import { kindOf, resourcesOf } from '../resources.ts';
 import { textsOf } from '../model/shell-command.ts';
 import { followWithHelpers } from '../shell/with-helpers.ts';
 import {
@@ -18,6 +18,7 @@ import { distinctBy } from '../../util/distinct-by.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { startedBy } from '../shell/takeover-commands.ts';
+import { managerFactsOf } from '../managers.ts';
 
 type Scripts = ReadonlyMap<string, Source[]>;
 
@@ -27,7 +28,7 @@ const isShell = ({ text }: Source): boolean => !text.startsWith('#!') || /^.*\b(
 
 /** Sets `ownScript` of each resource of an unknown kind whose script is among the files. */
 export function followResourceScripts(configuration: Configuration): void {
-  if (managerOf(configuration) === 'keepalived') return;
+  if (managerFactsOf(configuration)?.hasAgents === false) return;
   const scripts = groupBy(sourcesOf(configuration, 'verbatim'), ({ file }) => basename(file));
   const [fstab] = sourcesOf(configuration, 'fstab');
   for (const resource of resourcesOf(configuration).filter((each) => kindOf(each) === 'other')) {
@@ -72,7 +73,9 @@ function effectOf(
   const { started, unchecked } = startedBy(commands, fstab);
   const mayHideStorage = followed.helpers.some(({ text }) => storageTool.test(text));
   const gaps = mayHideStorage ? followed.gaps : [];
-  const storage = started.filter(({ type }) => type === 'drbddisk' || type === 'Filesystem').map(resourceOf);
+  const storage = started
+    .filter(({ type }) => type === 'drbddisk' || type === 'Filesystem')
+    .map(scriptedResource);
   return {
     file: script.file,
     storage: distinctBy(storage, ({ id }) => id),
@@ -82,14 +85,6 @@ function effectOf(
       ...[...otherLanguage].flatMap(unreadScript),
     ],
   };
-}
-
-function resourceOf({ type, params: named, at }: Started): Resource {
-  const params = Object.entries(named).flatMap(([name, value]) =>
-    value === undefined ? [] : { name, value, at },
-  );
-  const id = params[0]?.value ?? type;
-  return { id, agent: `script:${type}`, type, params, meta: [], operations: [], parents: [], at };
 }
 
 function unreadScript(script: Source): Unchecked[] {

@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
-import type { Resource, Started } from '../../model/resource.ts';
-import { placeText, valueOf, type Line, type Option, type Place, type Source } from '../../source.ts';
+import { scriptedResource, type Resource, type Started } from '../../model/resource.ts';
+import { placeText, valueOf, type Line, type Option, type Source } from '../../source.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import { blocksOf, sectionsOf } from './syntax.ts';
 import { joinKeepalived, unevaluatedLine } from './includes.ts';
@@ -79,19 +79,11 @@ function membersOf(group: Section): string[] {
   return entriesOf(group.options, 'group').flatMap(({ value }) => value.split(' '));
 }
 
-function resource(type: string, named: Readonly<Record<string, string | undefined>>, at: Place): Resource {
-  const params = Object.entries(named).flatMap(([name, value]) =>
-    value === undefined ? [] : [{ name, value, at }],
-  );
-  const id = params[0]?.value ?? type;
-  return { id, agent: `script:${type}`, type, params, meta: [], operations: [], parents: [], at };
-}
-
 /**
  * A script may try a plain promotion first, and then force it. The forced one is the risk, so that is kept.
  */
 function distinctResources(started: readonly Started[]): Resource[] {
-  const all = started.map(({ type, params, at }) => resource(type, params, at));
+  const all = started.map(scriptedResource);
   return [...groupBy(all, ({ id }) => id).values()].map(
     (same) => same.find(({ params }) => valueOf(params, 'force')) ?? same[0],
   );
@@ -100,5 +92,6 @@ function distinctResources(started: readonly Started[]): Resource[] {
 function addressOf({ value, at }: Option, defaultNic: string | undefined): Resource[] {
   const [ip = '', mask] = value.replace(/ .*/, '').split('/');
   const nic = /\bdev (\S+)/.exec(value)?.[1] ?? defaultNic;
-  return isIPv4(ip) || ip.includes(':') ? [resource('IPaddr2', { ip, cidr_netmask: mask, nic }, at)] : [];
+  const params = { ip, cidr_netmask: mask, nic };
+  return isIPv4(ip) || ip.includes(':') ? [scriptedResource({ type: 'IPaddr2', params, at })] : [];
 }
