@@ -232,6 +232,14 @@ describe('the XML of a CIB', () => {
       .and.to.match(/<crm_config>\n.*<cluster_property_set[^]*<\/crm_config>/);
   });
 
+  it('is edited in a set with a rule only if no other set has the option', () => {
+    const set = (rule: string, value: number): string =>
+      `<cluster_property_set>${rule}<nvpair name="stonith-timeout" value="${value}"/></cluster_property_set>`;
+    const withSets = (...sets: string[]): string => cib(`<crm_config>${sets.join('')}</crm_config>`);
+    expect(edited(withSets(set('<rule/>', 1)))).to.equal(withSets(set('<rule/>', 9)));
+    expect(edited(withSets(set('<rule/>', 1), set('', 2)))).to.equal(withSets(set('<rule/>', 1), set('', 9)));
+  });
+
   it('cannot be edited if it is cut off', () => {
     expect(() => edited('<cib><configuration><crm_config/>')).to.throw(CannotEdit);
   });

@@ -89,12 +89,17 @@ function newSet(document: Document, owner: string, tag: string, { name, value }:
 function setPair(document: Document, owner: ParsedElement, tag: string, { name, value }: Pair): Splice[] {
   const { text, nodes } = document;
   const ownerId = attribute(owner, 'id') || owner.tag;
-  const sets = childrenOf(owner, tag).filter((each) => childrenOf(each, 'rule').length === 0);
-  const written = sets.flatMap(({ children }) => children).filter((each) => attribute(each, 'name') === name);
+  const all = childrenOf(owner, tag);
+  const sets = all.filter((each) => childrenOf(each, 'rule').length === 0);
+  const pairsIn = (some: ParsedElement[]): ParsedElement[] =>
+    some.flatMap(({ children }) => children).filter((each) => attribute(each, 'name') === name);
+  // While its rule holds, an earlier set would override a new one.
+  const owners = pairsIn(sets).length > 0 ? sets : all.filter((each) => pairsIn([each]).length > 0);
+  const written = pairsIn(owners);
   const referenced = new Set(nodes.flatMap((each) => each.attributes['id-ref'] ?? []));
   const isShared = (node: ParsedElement): boolean =>
     'id-ref' in node.attributes || referenced.has(attribute(node, 'id'));
-  if ([...sets, ...written].some(isShared))
+  if ([...sets, ...owners, ...written].some(isShared))
     throw new CannotEdit(`${ownerId} shares its options with another resource.`);
   if (written.length > 0) return written.map((each) => setXmlAttribute(text, each, 'value', value));
   const set = sets.find((each) => attribute(each, 'id') === 'cib-bootstrap-options') ?? sets[0];
