@@ -1,6 +1,6 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { writeIntervalSetting, recommendedSetting, drbdSettings } from '../parts/cluster/cluster-settings.ts';
-import { fileSystemOptions } from '../parts/guest/setting-values.ts';
+import { fileSystemOptions } from '../../lab/stack/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';

@@ -16,7 +16,7 @@ import {
   millisecondsBetween,
   onOffSetting,
   oneOf,
-} from '../parts/guest/setting-values.ts';
+} from '../../lab/stack/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';

@@ -7,7 +7,7 @@ import {
   resyncRateSetting,
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import { allEditions, flag, mebibytesBetween, wholeSeconds } from '../parts/guest/setting-values.ts';
+import { allEditions, flag, mebibytesBetween, wholeSeconds } from '../../lab/stack/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';

@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { writeIntervalSetting, recommendedSetting, drbdSettings } from '../parts/cluster/cluster-settings.ts';
-import { allEditions, zeroOrMillisecondsBetween } from '../parts/guest/setting-values.ts';
+import { allEditions, zeroOrMillisecondsBetween } from '../../lab/stack/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';

@@ -11,9 +11,9 @@ import {
   type ClusterConfiguration,
   type Operation,
 } from '../parts/pacemaker/pacemaker-cib.ts';
-import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-agent.ts';
 import { layout } from './layout.ts';
 import { fencingDelaySeconds, hasNfsdcld, hasPortblock } from './settings.ts';
+import { portblockAgent, portblockParams } from '../../lab/software/pacemaker/portblock.ts';
 
 export function cibOf(settings: Settings): string {
   const { resources, constraints } = serviceResources(settings);

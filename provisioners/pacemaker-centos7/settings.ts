@@ -17,7 +17,7 @@ import {
   scoreAbove0,
   wholeNumberBetween,
   wholeSeconds,
-} from '../parts/guest/setting-values.ts';
+} from '../../lab/stack/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mountOptionProblems } from '../parts/nfs/nfs-options.ts';
 import { mountOptionsSetting, nfsVersionSetting } from '../parts/nfs/nfs-settings.ts';

@@ -11,8 +11,8 @@ import {
   timeouts,
   type Operation,
 } from '../parts/pacemaker/pacemaker-cib.ts';
-import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-agent.ts';
 import { layout, machines } from './layout.ts';
+import { portblockAgent, portblockParams } from '../../lab/software/pacemaker/portblock.ts';
 
 /** Time limit of most actions, in seconds; generous, for machines without hardware virtualisation. */
 const limitSeconds = 90;

@@ -3,7 +3,7 @@ import type { Setting, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import { writeIntervalSetting, drbdSettings } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
-import { oneOf } from '../parts/guest/setting-values.ts';
+import { oneOf } from '../../lab/stack/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mountOptionProblems } from '../parts/nfs/nfs-options.ts';
 import { nfsTimerProblems, nfsTimeSettings, mountOptionsSetting } from '../parts/nfs/nfs-settings.ts';

@@ -1,4 +1,3 @@
-import { metaAttributes, words } from '../../lab/own-cluster/audit/known-options.ts';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { isSecretName } from '../../lab/util/text/secrets.ts';
@@ -8,6 +7,8 @@ import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { operationName, untunableOptions, tunablesOf, withDefault, plainValueSchema } from './tunables.ts';
 import { drbdSections } from '../../lab/own-cluster/formats/drbd/sections.ts';
+import { words } from '../../lab/util/text/words.ts';
+import { metaAttributes } from '../../lab/own-cluster/model/cib.ts';
 
 /** The options of corosync.conf that --set can add to a twin, by section. */
 export const corosyncSections = {

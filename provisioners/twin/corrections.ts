@@ -12,14 +12,20 @@ import type { Occasion, Reliance } from '../../lab/results/cluster/twin-facts.ts
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { checkEdit } from '../parts/guest/check-edit.ts';
-import { oneOf } from '../parts/guest/setting-values.ts';
+import { oneOf } from '../../lab/stack/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
-import { portblockAgent, portblockStep } from '../parts/pacemaker/portblock-agent.ts';
-import { correctionCommands, initiatorsEdit, iscsiTarget, portalEdit } from './correction-commands.ts';
+import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
+import {
+  correctionCommands,
+  initiatorsEdit,
+  iscsiTarget,
+  portalEdit,
+} from '../../lab/own-cluster/patch/corrections/commands.ts';
 import type { Layout } from './layout.ts';
 import { always } from './occasions.ts';
 import { implementationOf } from './services/iscsi-implementation.ts';
+import { portblockAgent } from '../../lab/software/pacemaker/portblock.ts';
 
 export function agentsSetting({ configuration, system }: Layout): Setting {
   return {

@@ -5,13 +5,13 @@ import { linesOf, statementsOf, uncommented, type Source } from '../../lab/own-c
 import type { Script } from '../../lab/results/cluster/twin-facts.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
-import { words } from '../../lab/own-cluster/audit/known-options.ts';
 import { file, run } from '../parts/guest/steps.ts';
 import type { Input } from './input.ts';
 import type { Layout } from './layout.ts';
 import { isSelfContained } from './real-agents.ts';
 import { programOf } from './services/known-service.ts';
 import { onActionOf } from './occasions.ts';
+import { words } from '../../lab/util/text/words.ts';
 
 /**
  * Returns the unit of the daemon that stands in for the user's application. It stores the clients' records.

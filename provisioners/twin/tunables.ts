@@ -9,7 +9,7 @@ import type { SettingValue } from '../../lab/stack/plans/plan.ts';
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { secretStandIn } from '../../lab/util/text/secrets.ts';
-import { millisecondsBetween, secondsBetween, wholeSecondsBetween } from '../parts/guest/setting-values.ts';
+import { millisecondsBetween, secondsBetween, wholeSecondsBetween } from '../../lab/stack/setting-values.ts';
 import { autoFailbackSetting, timeSettings } from '../parts/heartbeat/settings.ts';
 import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 import { defaultTokenMs, quorumDeviceDefaults } from '../../lab/software/corosync/timers.ts';

@@ -1,6 +1,6 @@
 // Runs DRBD's packaged fence-peer handlers with Pacemaker's tools, on a CIB in a file.
 import { expect } from 'chai';
-import { correctionCommands } from '../../provisioners/twin/correction-commands.ts';
+import { correctionCommands } from '../../lab/own-cluster/patch/corrections/commands.ts';
 import { writeFile } from '../drills/network.ts';
 import { withServers, type Servers } from './servers.ts';
 

@@ -3,13 +3,13 @@ import { expect } from 'chai';
 import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
-import { portblockCopyCommands } from '../../provisioners/parts/pacemaker/portblock-agent.ts';
 import { wakeClients } from '../../lab/own-cluster/patch/portblock.ts';
 import { filesOf, tools } from '../own-clusters/files.ts';
 import { patched } from '../unit/own-cluster/patch/patched.ts';
 import { clusterOf } from '../unit/provisioners/twin/planned-twin.ts';
 import type { Suite } from './packaged-system.ts';
 import { rootOf, withServers, type Servers } from './servers.ts';
+import { portblockCopyCommands } from '../../lab/software/pacemaker/portblock.ts';
 
 const address = '192.0.2.50';
 const mountPoint = '/srv/nfs';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { xmlOf } from '../../lab/util/xml/element.ts';
 import { inSandbox } from '../../lab/own-cluster/tools/sandbox.ts';
-import { correctionCommands } from '../../provisioners/twin/correction-commands.ts';
+import { correctionCommands } from '../../lab/own-cluster/patch/corrections/commands.ts';
 import type { FileChange } from '../../lab/own-cluster/patch/change.ts';
 import { dopdNeeds } from '../../lab/own-cluster/patch/dopd.ts';
 import {

@@ -36,7 +36,8 @@ export const mayImport: Readonly<Record<string, string>> = {
   'Vagrantfile.ts': 'lab/machines lab/vagrantfile',
 
   // a user's own cluster: reading its files, and finding problems in them
-  'lab/own-cluster': 'lab/machines/platforms lab/providers/qemu lab/util',
+  'lab/own-cluster':
+    'lab/machines/platforms lab/providers/qemu lab/software lab/stack lab/stack.ts lab/stack/plans lab/util',
   'lab/own-cluster/audit': 'lab/own-cluster lab/util',
   'lab/own-cluster/patch':
     'lab/own-cluster lab/own-cluster/audit lab/results lab/software lab/stack.ts lab/util provisioners',

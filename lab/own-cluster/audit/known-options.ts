@@ -3,19 +3,13 @@ import { kindOf } from '../resources.ts';
 import type { Option } from '../source.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { hasPlaceholder } from '../placeholders.ts';
+import { words } from '../../util/text/words.ts';
+import { metaAttributes } from '../model/cib.ts';
 
 /**
  * Option names that no tool can list, and the rule that finds misspelt ones. Sources: Pacemaker Explained 1.1
  * to 3.0, corosync.conf(5), votequorum(5), corosync-qdevice(8), ha.cf(5).
  */
-
-export const words = (text: string): string[] => text.trim().split(/\s+/);
-
-export const metaAttributes = words(`
-  priority critical target-role is-managed maintenance resource-stickiness requires migration-threshold failure-timeout multiple-active
-  allow-migrate allow-unhealthy-nodes container-attribute-target remote-node remote-port remote-addr remote-connect-timeout provides
-  clone-max clone-node-max clone-min notify globally-unique ordered interleave promotable promoted-max promoted-node-max master-max
-  master-node-max collocated restart-type description`);
 
 const operationAttributes = words(`
   id name interval timeout role on-fail enabled record-pending start-delay interval-origin requires description depth OCF_CHECK_LEVEL`);

@@ -9,7 +9,7 @@ import { groupBy } from '../../util/group-by.ts';
 import { servicesOf, type Answers, type Simulation, type Simulations } from './ask/answers.ts';
 import { canFailOver, outcomeOf, resourcesOn } from './ask/outcome.ts';
 import { keepsFromStarting, type AuditFinding } from './finding.ts';
-import { words } from './known-options.ts';
+import { words } from '../../util/text/words.ts';
 import { maskRow, type Row } from './summary.ts';
 import { managerFactsOf } from '../managers.ts';
 

@@ -2,6 +2,7 @@ import type { Corosync } from './corosync.ts';
 import type { Resource } from './resource.ts';
 import type { Line, Option, Place, Source } from '../source.ts';
 import { attribute, type Element } from '../../util/xml/element.ts';
+import { words } from '../../util/text/words.ts';
 
 /** The configuration of Pacemaker. */
 export interface Cib extends AgentAnswers {
@@ -88,6 +89,13 @@ export function propertyOf(properties: readonly Option[], newerName: string): Op
   const named = (wanted?: string): Option | undefined => properties.find(({ name }) => name === wanted);
   return named(newerName) ?? named(oldNameByNewName.get(newerName));
 }
+
+/** The meta attributes in Pacemaker Explained 1.1 to 3.0. No tool lists them. */
+export const metaAttributes = words(`
+  priority critical target-role is-managed maintenance resource-stickiness requires migration-threshold failure-timeout multiple-active
+  allow-migrate allow-unhealthy-nodes container-attribute-target remote-node remote-port remote-addr remote-connect-timeout provides
+  clone-max clone-node-max clone-min notify globally-unique ordered interleave promotable promoted-max promoted-node-max master-max
+  master-node-max collocated restart-type description`);
 
 /** Pacemaker 2.1 has renamed the roles, and crmsh translates the old names. */
 export const currentRole = (role = ''): string =>

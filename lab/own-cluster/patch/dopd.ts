@@ -4,7 +4,7 @@ import type { Configuration } from '../cluster.ts';
 import { managerOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import type { Command } from './change.ts';
-import { drbdVersionOf } from './drbd-version.ts';
+import { drbdVersionOf } from '../formats/drbd/version.ts';
 import type { Edit } from '../formats/edit.ts';
 
 const programs = '/usr/lib/heartbeat';

@@ -3,7 +3,7 @@ import { isTaskFile } from '../input/ansible.ts';
 import type { Configuration } from '../cluster.ts';
 import { optionOf, sourcesOf, type Source } from '../source.ts';
 import { draftOf, textOf, textOfSource, withSplices, type Draft } from './draft.ts';
-import { drbdVersionOf } from './drbd-version.ts';
+import { drbdVersionOf } from '../formats/drbd/version.ts';
 import { CannotEdit, isCibEdit, type CibEdit, type Edit, type NfsEdit } from '../formats/edit.ts';
 import { editCibXml } from '../formats/cib/edit.ts';
 import { editCorosync } from '../formats/corosync/edit.ts';

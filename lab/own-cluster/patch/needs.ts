@@ -6,16 +6,16 @@ import { hasBug, mayHaveBug, packagedBugs, type BugName, type PackagedBug } from
 import { resourcesOf } from '../resources.ts';
 import { firstLineOf, isOn, valueOf } from '../source.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { correctionCommands } from './corrections/commands.ts';
+import type { Command } from './change.ts';
+import { dopdNeeds } from './dopd.ts';
+import { drbdVersionOf } from '../formats/drbd/version.ts';
+import { editsOfKind, type Edit } from '../formats/edit.ts';
 import {
   portblockAgent,
   portblockCopyCommands,
   whyPortblockCopy,
-} from '../../../provisioners/parts/pacemaker/portblock-agent.ts';
-import { correctionCommands } from '../../../provisioners/twin/correction-commands.ts';
-import type { Command } from './change.ts';
-import { dopdNeeds } from './dopd.ts';
-import { drbdVersionOf } from './drbd-version.ts';
-import { editsOfKind, type Edit } from '../formats/edit.ts';
+} from '../../software/pacemaker/portblock.ts';
 
 export function needsOf(
   configuration: Configuration,

@@ -13,10 +13,10 @@ import {
   startedBefore,
 } from '../resources.ts';
 import { secondsOf, valueOf } from '../source.ts';
-import { portblockAgent, portblockParams } from '../../../provisioners/parts/pacemaker/portblock-agent.ts';
 import type { FileChange } from './change.ts';
 import { membersAfter, type ConstraintEdit, type Edit, type NewResource } from '../formats/edit.ts';
 import { isPlacedDirectly, orderedGroupOf, unusedId } from './service-order.ts';
+import { portblockAgent, portblockParams } from '../../software/pacemaker/portblock.ts';
 
 const folderName = '.tickle';
 

@@ -1,5 +1,4 @@
 // Translates the settings of a twin into edits.
-import { metaAttributes } from '../audit/known-options.ts';
 import type { Configuration } from '../cluster.ts';
 import type { Resource } from '../model/resource.ts';
 import { kindOf, managerOf, resourcesOf } from '../resources.ts';
@@ -16,8 +15,9 @@ import {
 import { operationName, tunablesOf } from '../../../provisioners/twin/tunables.ts';
 import { changedTunables, fenceHandlersFor } from '../../../provisioners/twin/tuned-files.ts';
 import { editsOfKind, type Edit, type OperationEdit } from '../formats/edit.ts';
-import { forDrbdVersion } from './drbd-version.ts';
+import { forDrbdVersion } from '../formats/drbd/version.ts';
 import { timeIn, withTime } from '../formats/nfs/nfsd-args.ts';
+import { metaAttributes } from '../model/cib.ts';
 
 /** Splits `name=value`. */
 export function assignmentOf(text: string): [name: string, value: string] {

@@ -36,7 +36,7 @@ import { ensureWithinLimit } from '../limits.ts';
 import { isOlderThan } from '../versions.ts';
 import { followResourceScripts } from './resource-scripts.ts';
 import { readTestedKeepalived } from '../formats/keepalived/config-test.ts';
-import { readSbd } from '../formats/sbd.ts';
+import { readSbd } from '../formats/sbd/read.ts';
 
 /** After each refusal, drbdadm has to read all other files again. */
 const maxDrbdRefusals = 10;

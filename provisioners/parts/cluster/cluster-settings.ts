@@ -1,5 +1,10 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import { mebibytesBetween, millisecondsBetween, onOffSetting, oneOf } from '../guest/setting-values.ts';
+import {
+  mebibytesBetween,
+  millisecondsBetween,
+  onOffSetting,
+  oneOf,
+} from '../../../lab/stack/setting-values.ts';
 
 /**
  * Settings that all clusters with DRBD share. A `note` parameter is appended to the setting's description.

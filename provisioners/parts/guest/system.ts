@@ -2,7 +2,7 @@ import { currentSystems } from '../../../lab/machines/platforms/current-systems.
 import type { Platform } from '../../../lab/machines/platforms/platform.ts';
 import { impliedSettings } from '../../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import { oneOf } from './setting-values.ts';
+import { oneOf } from '../../../lab/stack/setting-values.ts';
 
 const defaultSystem = String(impliedSettings['system']);
 

@@ -2,7 +2,7 @@ import { serversOf, type Topology } from '../../../lab/machines/topology.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { oneOf } from '../guest/setting-values.ts';
+import { oneOf } from '../../../lab/stack/setting-values.ts';
 import type { Timer } from '../../../lab/software/delay.ts';
 import { transitSeconds } from '../../../lab/software/heartbeat/timers.ts';
 

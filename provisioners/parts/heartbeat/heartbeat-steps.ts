@@ -6,6 +6,10 @@ import { first, peerOf, servers } from '../cluster/machines.ts';
 import { file, run, wait } from '../guest/steps.ts';
 import { defaultBaud, hasSerialLine, serialPort } from './heartbeat-media.ts';
 import { safeguardLines } from './safeguards.ts';
+import { shellFunctions, messageWritesEdit } from '../../../lab/software/heartbeat/message-writes.ts';
+
+// package.json exports this file, and stacks of users may import these names from it.
+export { messageWritesEdit };
 
 /**
  * Returns the ha.cf line for a timer, e.g. `deadtime 10` or `keepalive 500ms`. warntime=0 stands for half of
@@ -46,9 +50,6 @@ export function authKeysStep(servers: readonly string[], secrets: Secrets): Plan
   if (secret === undefined) throw new TypeError('no secret authkeys was given');
   return file(servers, '/etc/ha.d/authkeys', `auth 1\n1 sha1 ${secret}\n`, { mode: 0o600, secret: true });
 }
-
-const shellFunctions = '/etc/ha.d/shellfuncs';
-export const messageWritesEdit = `sed -i 's/^\\t(echo ">>>"; cat -; echo "<<<").*$/\\tmessage=$(cat); printf ">>>\\\\n%s\\\\n<<<\\\\n" "$message" >>"$HA_FIFO"/' ${shellFunctions}`;
 
 /**
  * Patches heartbeat's scripts to send each message in one write. The packaged scripts write to the FIFO in

@@ -7,11 +7,12 @@ import type { LoopDisk } from '../cluster/loop-disk.ts';
 import { common, first, second, servers } from '../cluster/machines.ts';
 import { file, packages, run, wait } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
-import { nfsResourceScript, nfsScopeStep, nfsUnits, unusedNfsUnits } from '../nfs/nfs-server.ts';
+import { nfsScopeStep, unusedNfsUnits } from '../nfs/nfs-server.ts';
 import { authKeysStep, haCfOf, haResourcesStep, awaitPeers, startClusterSteps } from './heartbeat-steps.ts';
 import { dopdFencing, dopdSteps } from './safeguards.ts';
 import { autoFailbackSetting, timeSettings } from './settings.ts';
 import type { NfsTimes } from '../../../lab/software/nfs/timers.ts';
+import { nfsResourceScript, nfsUnits } from '../../../lab/software/nfs/resource-script.ts';
 
 /** The NFS, DRBD and heartbeat setup that the stacks heartbeat-sarge and heartbeat-etch-iscsi share. */
 

@@ -3,7 +3,7 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import type { DrbdOptions } from '../cluster/drbd-steps.ts';
-import { onOffSetting } from '../guest/setting-values.ts';
+import { onOffSetting } from '../../../lab/stack/setting-values.ts';
 import { run } from '../guest/steps.ts';
 import { hasSerialLine } from './heartbeat-media.ts';
 

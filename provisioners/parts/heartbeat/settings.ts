@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { onOffSetting, secondsBetween } from '../guest/setting-values.ts';
+import { onOffSetting, secondsBetween } from '../../../lab/stack/setting-values.ts';
 import { serialLineProblems, defaultBaud } from './heartbeat-media.ts';
 import { safeguardProblems } from './safeguards.ts';
 

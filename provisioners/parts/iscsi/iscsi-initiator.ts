@@ -4,7 +4,7 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientKernelLog } from '../cluster/clients.ts';
 import { followLogs } from '../guest/logging.ts';
-import { wholeSeconds } from '../guest/setting-values.ts';
+import { wholeSeconds } from '../../../lab/stack/setting-values.ts';
 import { parseInitiatorLine } from '../../../lab/software/iscsi/log.ts';
 import type { StoredAdvice } from '../../../lab/results/advice.ts';
 

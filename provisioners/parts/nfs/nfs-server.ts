@@ -1,10 +1,13 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { common, servers } from '../cluster/machines.ts';
 import { file, run } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
 import type { NfsTimes } from '../../../lab/software/nfs/timers.ts';
+import { nfsResourceScript, nfsUnits } from '../../../lab/software/nfs/resource-script.ts';
+
+// package.json exports this file, and stacks of users may import these names from it.
+export { nfsResourceScript, nfsUnits };
 
 /**
  * Writes a drop-in of nfs-server.service. NFSv4.1 clients compare the server's scope, which the kernel takes
@@ -21,43 +24,12 @@ export function nfsScopeStep(why: string): PlanStep {
   return file(servers, '/etc/systemd/system/nfs-server.service.d/lab.conf', dropIn, { why });
 }
 
-/** Units that keep files of /var/lib/nfs open; none may run while the replicated device moves. */
-export const nfsUnits = [
-  'nfs-server.service',
-  'nfs-mountd.service',
-  'nfs-idmapd.service',
-  'nfsdcld.service',
-  'rpc-statd-notify.service',
-  'rpc-statd.service',
-] as const;
-
 /**
  * Returns the units to disable: nfs-server.service starts them, but they are needed only to re-export NFS
  * mounts. fsidd(8), new in Debian 13, would keep a file in /var/lib/nfs open.
  */
 export function unusedNfsUnits(settings: Settings): string[] {
   return systemOf(settings).name === 'debian-12' ? [] : ['fsidd.service'];
-}
-
-/**
- * Returns /etc/ha.d/resource.d/nfs-kernel-server, which heartbeat prefers to the init script of that name.
- * The init script of Debian 12 calls systemctl, whose `status` never prints "running", and whose `stop`
- * leaves statd and nfsdcld running with files open on the replicated file system, so that it cannot be
- * unmounted.
- * @param keepsClients whether to preserve statd's list of clients during a stop. Since Linux 6.4, lockd
- *   clears the list when it stops, so the next server would not ask the clients to reclaim their locks
- */
-export function nfsResourceScript(keepsClients = false): string {
-  const stop = `systemctl stop ${nfsUnits.join(' ')} || exit 1`;
-  const stopKeepingClients = [
-    'rm -rf /run/nfs-clients',
-    'cp -a /var/lib/nfs/sm /run/nfs-clients 2>/dev/null',
-    stop,
-    '[ ! -d /run/nfs-clients ] || cp -a /run/nfs-clients/. /var/lib/nfs/sm',
-  ];
-  return guestProgram(new URL('nfs-resource.sh', import.meta.url), {
-    stop: keepsClients ? stopKeepingClients.join('\n\t') : stop,
-  });
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { oneOf, optionWords, wholeSeconds } from '../guest/setting-values.ts';
+import { oneOf, optionWords, wholeSeconds } from '../../../lab/stack/setting-values.ts';
 
 const timeDescriptions = {
   'nfs.leaseTime': 'How long the server keeps the state of a silent NFSv4 client.',

@@ -3,7 +3,7 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { servers } from '../cluster/machines.ts';
-import { onOffSetting } from '../guest/setting-values.ts';
+import { onOffSetting } from '../../../lab/stack/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
 import { detectionMs } from '../../../lab/software/corosync/timers.ts';
 

@@ -5,7 +5,7 @@ import { textSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { element, type Element } from '../../../lab/util/xml/element.ts';
 import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
-import { wholeSeconds } from '../guest/setting-values.ts';
+import { wholeSeconds } from '../../../lab/stack/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
 import { primitive, timeouts } from './pacemaker-cib.ts';
 

@@ -3,7 +3,7 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { common, first, second, servers } from '../cluster/machines.ts';
-import { millisecondsBetween } from '../guest/setting-values.ts';
+import { millisecondsBetween } from '../../../lab/stack/setting-values.ts';
 import { file, run, wait, enableAndStart } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
 import { nfsMountOptions } from '../nfs/nfs-client.ts';

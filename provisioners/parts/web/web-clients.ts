@@ -5,7 +5,7 @@ import { guestProgram, perlCommand } from '../../../lab/util/programs/guest-prog
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientsReadEachOther, type SharedFiles } from '../cluster/clients.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { secondsBetween } from '../guest/setting-values.ts';
+import { secondsBetween } from '../../../lab/stack/setting-values.ts';
 
 /** Where clients reach a web server that accepts uploads. */
 export interface WebService {

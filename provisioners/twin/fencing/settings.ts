@@ -5,7 +5,7 @@ import { sbdOf, watchdogPropertyOf } from '../../../lab/own-cluster/fencing.ts';
 import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import { consensusMs } from '../../../lab/software/corosync/timers.ts';
 import type { Setting } from '../../../lab/stack.ts';
-import { oneOf, wholeSeconds } from '../../parts/guest/setting-values.ts';
+import { oneOf, wholeSeconds } from '../../../lab/stack/setting-values.ts';
 
 export function powerSwitchSettings(devices: readonly Pick<Resource, 'id'>[]): Setting[] {
   return [

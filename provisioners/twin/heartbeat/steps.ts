@@ -14,7 +14,6 @@ import {
   startHeartbeatStep,
 } from '../../parts/heartbeat/heartbeat-steps.ts';
 import { dopdSteps } from '../../parts/heartbeat/safeguards.ts';
-import { nfsResourceScript } from '../../parts/nfs/nfs-server.ts';
 import { correctsAgents } from '../corrections.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
@@ -24,6 +23,7 @@ import { fencingSteps } from './fence-device.ts';
 import { haCfOf } from './ha-cf.ts';
 import { scriptErrorsStep } from './script-errors.ts';
 import { programOf } from '../services/known-service.ts';
+import { nfsResourceScript } from '../../../lab/software/nfs/resource-script.ts';
 
 const program = (name: string, values?: Record<string, string>): string =>
   guestProgram(new URL(name, import.meta.url), values);

@@ -5,7 +5,6 @@ import { kindOf, isPromotable, type ResourceKind } from '../../../lab/own-cluste
 import type { Element } from '../../../lab/util/xml/element.ts';
 import type { Reliance } from '../../../lab/results/cluster/twin-facts.ts';
 import { setAgent } from '../../../lab/own-cluster/model/cib.ts';
-import { portblockAgent } from '../../parts/pacemaker/portblock-agent.ts';
 import { kdumpSeconds, standInFor } from '../fencing/power-switch.ts';
 import { fenceReliances } from '../fencing/reliances.ts';
 import { NoTwinError } from '../input.ts';
@@ -19,6 +18,7 @@ import { powerSwitchParams, targetsOf } from './fence-devices.ts';
 import { pairsOf, removePairs, setPairs } from './pairs.ts';
 import { programOf } from '../services/known-service.ts';
 import { onActionOf, onTakeover } from '../occasions.ts';
+import { portblockAgent } from '../../../lab/software/pacemaker/portblock.ts';
 
 /** Parameters of DRBD's agent that the twin removes, because they refer to the user's system. */
 const siteSpecificDrbdParams = /^(?:drbdconf|require_drbd_module_version\w*)$/;

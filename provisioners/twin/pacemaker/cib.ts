@@ -1,7 +1,6 @@
-import { metaAttributes } from '../../../lab/own-cluster/audit/known-options.ts';
 import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import { setsOf } from '../../../lab/own-cluster/formats/cib/pairs.ts';
-import { oldNameByNewName, setAgent, type Cib } from '../../../lab/own-cluster/model/cib.ts';
+import { oldNameByNewName, setAgent, type Cib, metaAttributes } from '../../../lab/own-cluster/model/cib.ts';
 import { resourcesOf, outermostOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, optionOf } from '../../../lab/own-cluster/source.ts';
 import {

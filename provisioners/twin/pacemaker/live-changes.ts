@@ -12,7 +12,7 @@ import type { Server } from '../servers.ts';
 import { serverSettings } from '../tunables.ts';
 import { cibOf } from './cib.ts';
 import { loadCibSteps } from './load-cib.ts';
-import { linkOptionsOf } from './link-options.ts';
+import { linkOptionsOf } from '../../../lab/own-cluster/formats/corosync/links.ts';
 import { corosyncConfOf, usesOwnConf } from './corosync.ts';
 import { behaviourFile } from './fence-devices.ts';
 

@@ -24,7 +24,7 @@ import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
 import { ignoredSettingProblems } from './ignored-settings.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
-import { linkOptionsOf } from './link-options.ts';
+import { linkOptionsOf } from '../../../lab/own-cluster/formats/corosync/links.ts';
 import { livePacemaker } from './live-changes.ts';
 import { monitorLimits } from './pause-limits.ts';
 import { loadCibSteps } from './load-cib.ts';

@@ -6,7 +6,7 @@ import { isOn, valueOf, nameOf, optionOf, sourcesOf } from '../../../lab/own-clu
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
-import { oneOf } from '../../parts/guest/setting-values.ts';
+import { oneOf } from '../../../lab/stack/setting-values.ts';
 import { run, file } from '../../parts/guest/steps.ts';
 import { nfs4TimesOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
 import { graceWatch } from '../../../lab/software/nfs/log.ts';

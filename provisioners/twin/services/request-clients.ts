@@ -2,7 +2,7 @@ import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { kindOf } from '../../../lab/own-cluster/resources.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { wholeSeconds } from '../../parts/guest/setting-values.ts';
+import { wholeSeconds } from '../../../lab/stack/setting-values.ts';
 import { wait, file, run } from '../../parts/guest/steps.ts';
 import { clientsWithTimeout, webClients } from '../../parts/web/web-clients.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';

@@ -4,7 +4,7 @@ import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { printEncoded } from '../../model/replicas.ts';
-import { oneOf, wholeSeconds } from '../../parts/guest/setting-values.ts';
+import { oneOf, wholeSeconds } from '../../../lab/stack/setting-values.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../client.ts';

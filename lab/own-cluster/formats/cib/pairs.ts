@@ -1,6 +1,6 @@
 import type { Option, Place } from '../../source.ts';
 import { attribute, childrenOf, type Element } from '../../../util/xml/element.ts';
-import type { CibPlaces } from './places.ts';
+import type { OptionPlaces } from './places.ts';
 
 /**
  * Returns the attribute sets in Pacemaker's order of precedence. A set with a rule comes last, because it may
@@ -16,7 +16,12 @@ export function setsOf(parent: Element | undefined, tag: string): Element[] {
 }
 
 /** Returns the effective value for each name, which is the first one in order of precedence. */
-export function pairsOf(parent: Element | undefined, tag: string, places: CibPlaces, from?: Place): Option[] {
+export function pairsOf(
+  parent: Element | undefined,
+  tag: string,
+  places: OptionPlaces,
+  from?: Place,
+): Option[] {
   const found = new Map<string, Option>();
   for (const { attributes } of setsOf(parent, tag).flatMap((set) => childrenOf(set, 'nvpair'))) {
     const { name = '', value = '' } = attributes;

@@ -16,6 +16,8 @@ export interface CibPlaces {
   ofMessage(message: string): Place;
 }
 
+export type OptionPlaces = Pick<CibPlaces, 'ofId' | 'ofOption'>;
+
 /** @param start the place to return if no line fits */
 export function cibPlaces(all: readonly Line[], start: Place): CibPlaces {
   const lines = all.filter(({ text }) => !text.trimStart().startsWith('#'));

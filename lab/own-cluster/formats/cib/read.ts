@@ -17,7 +17,7 @@ import type { Tools } from '../../tools/sandbox.ts';
 import { askAgents } from './agents.ts';
 import { constraintsIn } from './constraints.ts';
 import { pairsOf } from './pairs.ts';
-import { cibPlaces, type CibPlaces } from './places.ts';
+import { cibPlaces, type CibPlaces, type OptionPlaces } from './places.ts';
 import { corosyncAfter } from '../pcs/corosync.ts';
 import { readPcsScript } from '../pcs/read.ts';
 import { hasPlaceholder } from '../../placeholders.ts';
@@ -73,8 +73,7 @@ export async function readCib(
   const nodes = childrenOf(section('nodes'), 'node')
     .filter((node) => !['ping', 'remote'].includes(attribute(node, 'type')))
     .map(({ attributes: { uname = '' } }) => ({ name: uname, addresses: [], at: places.ofId(uname) }));
-  const templates = childrenOf(section('resources'), 'template');
-  const resources = resourcesIn(section('resources'), [], templates, places);
+  const options = optionsIn(configuration, places);
   const setup = scripts.findLast((script) => script.setup !== undefined)?.setup;
   // A placeholder may stand for any number of nodes and links.
   const namesNodes = setup?.nodes.every(({ name }) => !hasPlaceholder(name)) === true;
@@ -87,14 +86,26 @@ export async function readCib(
     nodes: setup?.nodes ?? nodes,
     impliedCorosync: isSetupFinal ? corosyncAfter(setup, quorumCommands) : undefined,
     quorumCommands,
+    ...options,
+    ...constraintsIn(configuration, places),
+    errors: errorsIn(verified, places),
+    ...(await askAgents(options.resources, nodes.length, tools)),
+    knownProperties: properties,
+  };
+}
+
+/** Returns the parts of the configuration that have options. */
+export function optionsIn(
+  configuration: Element,
+  places: OptionPlaces,
+): Pick<Cib, 'properties' | 'defaults' | 'operationDefaults' | 'resources'> {
+  const section = (tag: string): Element | undefined => childrenOf(configuration, tag)[0];
+  const templates = childrenOf(section('resources'), 'template');
+  return {
     properties: pairsOf(section('crm_config'), 'cluster_property_set', places),
     defaults: pairsOf(section('rsc_defaults'), 'meta_attributes', places),
     operationDefaults: pairsOf(section('op_defaults'), 'meta_attributes', places),
-    resources,
-    ...constraintsIn(configuration, places),
-    errors: errorsIn(verified, places),
-    ...(await askAgents(resources, nodes.length, tools)),
-    knownProperties: properties,
+    resources: resourcesIn(section('resources'), [], templates, places),
   };
 }
 
@@ -202,7 +213,7 @@ function resourcesIn(
   container: Element | undefined,
   parents: Parent[],
   templates: Element[],
-  places: CibPlaces,
+  places: OptionPlaces,
 ): Resource[] {
   return childrenOf(container, 'primitive', 'group', 'clone', 'master', 'bundle').flatMap((each) => {
     const id = attribute(each, 'id');

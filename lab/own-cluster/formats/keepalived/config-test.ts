@@ -51,9 +51,22 @@ export async function readTestedKeepalived(
   // The meaning of such a line can depend on the name of the host. The audit lists it as not checked.
   const isTestable = !lines.some(({ text }) => unevaluatedLine.test(text));
   const configTest = isTestable ? await testConfig(lines, blocks, tools) : undefined;
-  const ignored = new Set(configTest?.complaints.flatMap(ignoredSetting));
-  return { ...keepalivedOf(source, lines, without(ignored, blocks), copied, fstab), configTest };
+  return readKeepalivedAfter(configTest, source, copied, fstab);
 }
+
+/** Reads keepalived.conf without asking keepalived. Its test may be from before an edit of other options. */
+export function readKeepalivedAfter(
+  configTest: ConfigTest | undefined,
+  source: Source,
+  copied: readonly Source[],
+  fstab: Source | undefined,
+): Keepalived {
+  const lines = joinKeepalived(source, copied);
+  const ignored = new Set(configTest?.complaints.flatMap(ignoredSetting).map(keyOf));
+  return { ...keepalivedOf(source, lines, without(ignored, blocksOf(lines)), copied, fstab), configTest };
+}
+
+const keyOf = ({ name, value, at }: Block): string => `${placeText(at)} ${name} ${value}`;
 
 async function testConfig(
   lines: readonly Line[],
@@ -130,8 +143,8 @@ function ignoredSetting({ text, path }: Complaint): Block | [] {
   return isIntention && text.startsWith('Unknown') ? [] : block;
 }
 
-function without(ignored: ReadonlySet<Block>, blocks: readonly Block[]): Block[] {
+function without(ignored: ReadonlySet<string>, blocks: readonly Block[]): Block[] {
   return blocks
-    .filter((block) => !ignored.has(block))
+    .filter((block) => !ignored.has(keyOf(block)))
     .map((block) => ({ ...block, children: without(ignored, block.children) }));
 }

@@ -3,7 +3,7 @@ import { sectionsOf } from '../../model/corosync.ts';
 import { corosyncOf } from '../../nodes.ts';
 import { checkCommand } from '../../../software/corosync/reload.ts';
 import { furtherTokenMsOf } from '../../../software/corosync/timers.ts';
-import { linkOptionsOf } from '../../../../provisioners/twin/pacemaker/link-options.ts';
+import { linkOptionsOf } from '../../formats/corosync/links.ts';
 import { serverSettings } from '../../../../provisioners/twin/tunables.ts';
 import type { Command } from '../change.ts';
 import type { CorosyncEdit } from '../../formats/edit.ts';

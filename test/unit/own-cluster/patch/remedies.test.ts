@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 import { audit } from '../../../../lab/own-cluster/audit/audit.ts';
-import { portblockCopyCommands } from '../../../../provisioners/parts/pacemaker/portblock-agent.ts';
-import { correctionCommands } from '../../../../provisioners/twin/correction-commands.ts';
+import { correctionCommands } from '../../../../lab/own-cluster/patch/corrections/commands.ts';
 import { wakeClients } from '../../../../lab/own-cluster/patch/portblock.ts';
 import { remediesOf } from '../../../../lab/own-cluster/patch/remedies.ts';
 import { assignmentOf } from '../../../../lab/own-cluster/patch/setting-edits.ts';
@@ -10,6 +9,7 @@ import { storedTools } from '../../audit/stored-tools.ts';
 import { clusterOf, plannedTwin } from '../../provisioners/twin/planned-twin.ts';
 import { inCrm } from './clusters.ts';
 import { allChanges, audited, patched, setting } from './patched.ts';
+import { portblockCopyCommands } from '../../../../lab/software/pacemaker/portblock.ts';
 
 describe('the changes of a patch', function () {
   const tools = storedTools(this, 'patch-remedies');

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { oneOf } from '../../../../provisioners/parts/guest/setting-values.ts';
+import { oneOf } from '../../../../lab/stack/setting-values.ts';
 
 describe('a setting with a list of values', () => {
   it('accepts a version that YAML has read as a number', () => {

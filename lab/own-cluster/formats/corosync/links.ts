@@ -1,8 +1,8 @@
-import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
-import { sectionsOf } from '../../../lab/own-cluster/model/corosync.ts';
-import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
-import { valueOf } from '../../../lab/own-cluster/source.ts';
-import type { LinkOptions } from '../../../lab/software/corosync/timers.ts';
+import type { Configuration } from '../../cluster.ts';
+import { sectionsOf } from '../../model/corosync.ts';
+import { corosyncOf } from '../../nodes.ts';
+import { valueOf } from '../../source.ts';
+import type { LinkOptions } from '../../../software/corosync/timers.ts';
 
 /** Returns what each link sets for knet's pings. A link without a section `interface` sets nothing. */
 export function linkOptionsOf(configuration: Configuration): LinkOptions[] {

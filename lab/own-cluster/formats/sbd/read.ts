@@ -1,4 +1,4 @@
-import { linesOf, statementsOf, type Line, type Option, type Source } from '../source.ts';
+import { linesOf, statementsOf, type Line, type Option, type Source } from '../../source.ts';
 
 /** Reads /etc/sysconfig/sbd, and the timeouts `watchdog` and `msgwait` from the output of `sbd dump`. */
 export function readSbd(source: Source): Option[] {

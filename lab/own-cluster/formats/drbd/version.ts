@@ -1,5 +1,5 @@
-import type { Configuration } from '../cluster.ts';
-import { possibleDrbdVersions } from '../versions.ts';
+import type { Configuration } from '../../cluster.ts';
+import { possibleDrbdVersions } from '../../versions.ts';
 
 /** Returns the version of DRBD for which the user's files are written; undefined if they do not show it. */
 export function drbdVersionOf(configuration: Configuration): string | undefined {

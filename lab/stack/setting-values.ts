@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { SettingValue } from '../../../lab/stack/plans/plan.ts';
-import type { Setting } from '../../../lab/stack.ts';
+import type { SettingValue } from './plans/plan.ts';
+import type { Setting } from '../stack.ts';
 
 /** Schemas for the values of settings, from `--set` or from YAML. Every error message states the rule. */
 

@@ -1,0 +1,2 @@
+/** Splits a list that is written as text. */
+export const words = (text: string): string[] => text.trim().split(/\s+/);
