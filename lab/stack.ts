@@ -312,9 +312,10 @@ interface StackTwin {
   /** Returns the user's scripts in a twin, for excerpts on the terminal. Records do not keep them. */
   scripts?(): Script[];
   /**
-   * Audits the files of a twin once. Afterwards, the result of `twin` includes the findings. Never throws.
+   * Audits a twin's files as these settings edit them. Afterwards, the result of `twin` for the same settings
+   * includes the findings. Never throws.
    */
-  audit?(): Promise<void>;
+  audit?(settings: Settings): Promise<void>;
 }
 
 export type Secrets = Readonly<Record<string, string>>;

@@ -1,4 +1,5 @@
 import type { RunSummary } from './run-summary.ts';
+import { disagreementsIn } from './as-written.ts';
 
 type Settings = RunSummary['settings'];
 
@@ -41,10 +42,7 @@ function impliedFor(settings: Settings): Settings {
  * not overridden.
  */
 export function differsBetweenFiles(settings: Settings, name: string): boolean {
-  // In that case, each server keeps its value as written, and the setting shows just one of those values.
-  // The pseudo-setting `asWritten` lists such settings, e.g. `deadtime=10; keepalive=2`.
-  const conflicts = `; ${String(settings['asWritten'])}; `;
-  return conflicts.includes(`; ${name}=${String(settings[name])}; `);
+  return disagreementsIn(settings).includes(name);
 }
 
 export function withImplied(settings: Settings): Settings {

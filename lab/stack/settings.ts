@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { commandSettings, withCommands } from '../results/command-settings.ts';
-import { differsBetweenFiles, withoutImplied } from '../results/implied-settings.ts';
+import { withoutImplied } from '../results/implied-settings.ts';
 import type { Setting, Settings, Stack } from '../stack.ts';
 import { didYouMean } from '../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
@@ -9,6 +9,7 @@ import { allSettingsOf, unusedSettingMessages } from './application-settings.ts'
 import { concealedCommand } from '../util/files/private-commands.ts';
 import { shellQuote } from '../util/programs/shell-quote.ts';
 import { shownCommand } from '../util/text/shown-command.ts';
+import { uniformSettings, withOverridden } from '../results/as-written.ts';
 
 /**
  * Returns the stack's default settings, overridden by `--set name=value` arguments or by YAML values, where
@@ -40,14 +41,10 @@ export function resolveSettings(
       return setting.isOptional === true && value === '' ? [] : [[setting.name, value]];
     }),
   );
-  // `asWritten` lists settings for which a twin's files keep their own values. Remove those that the user has
-  // overridden.
-  if (typeof all['asWritten'] === 'string' && !('asWritten' in given))
-    all['asWritten'] = all['asWritten']
-      .split('; ')
-      .filter((each) => !(each.replace(/=.*/, '') in given))
-      .join('; ');
-  const settings = withoutImplied(all, usesRecommended ? stack.recommended : undefined);
+  const settings = withoutImplied(
+    withOverridden(all, Object.keys(given)),
+    usesRecommended ? stack.recommended : undefined,
+  );
   const violations = [...stack.validate(settings), ...unusedSettingMessages(settings)];
   if (violations.length > 0) throw new UsageError(violations.join('\n'), settingsHint(stack));
   return withCommands(settings, concealedCommand);
@@ -69,9 +66,7 @@ export function withAssignments(
 ): Settings {
   if (assignments.length === 0) return settings;
   // Values on which the user's files disagree must not count as given, or they would be made the same.
-  const kept = Object.entries(settings).filter(
-    ([name]) => name !== 'asWritten' && !differsBetweenFiles(settings, name),
-  );
+  const kept = Object.entries(uniformSettings(settings));
   const assigned = assignments.map((each) => each.split(/=(.*)/s, 2) as [string, string]);
   return resolveSettings(stack, Object.fromEntries([...kept, ...assigned]));
 }

@@ -6,7 +6,7 @@ import {
   type BugName,
   type PackagedBug,
 } from '../../lab/own-cluster/packaged-bugs.ts';
-import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import type { Place } from '../../lab/own-cluster/source.ts';
 import type { Occasion, Reliance } from '../../lab/results/cluster/twin-facts.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
@@ -144,8 +144,7 @@ const corrections: readonly Correction[] = [
   },
   {
     bug: packagedBugs.heartbeatUnit,
-    neededAt: ({ configuration, mainFile }) =>
-      managerOf(configuration) === 'heartbeat' ? mainFile : undefined,
+    neededAt: ({ configuration, mainFile }) => packagedBugs.heartbeatUnit.placeIn(configuration) && mainFile,
     when: { events: ['manager-restarting'] },
   },
 ];

@@ -25,7 +25,7 @@ import { NoTwinError, type Input } from './input.ts';
 import { keepalivedManager } from './keepalived/manager.ts';
 import { layoutOf, layoutFor, type Layout } from './layout.ts';
 import { topologyOf, clientsOf } from './machines.ts';
-import type { ManagerDesign } from './manager.ts';
+import type { ManagerDesign, TwinManager } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
 import { ensureStorageIsKnown, ensureStorageScriptsRun, withoutUnusedDrbd } from './storage-scripts.ts';
 import { systems, type System } from './system.ts';
@@ -35,14 +35,19 @@ import { recordClientSetup, standInClientSetup, connectionClientSetup } from './
 import type { ClientSetup } from './services/service.ts';
 import { twinServices } from './services/twin-services.ts';
 import { always } from './occasions.ts';
+import { editedCluster } from '../../lab/own-cluster/patch/edited-cluster.ts';
+import { changedSettingsOf } from '../../lab/own-cluster/patch/setting-edits.ts';
+import type { Settings } from '../../lab/stack.ts';
 
-/** The parts of a twin that do not depend on its settings. */
+/** The parts of a twin that follow from the user's files. */
 export interface Design extends Layout {
   topology: Topology;
   manager: ManagerDesign;
   /** The services that clients use. Scenarios target the first service. */
   testedServices: [TestedService, ...TestedService[]];
 }
+
+const managers = { pacemaker: pacemakerManager, heartbeat: heartbeatManager, keepalived: keepalivedManager };
 
 /** Returns a finding about an unfilled template value, or an error that keeps the cluster from starting. */
 const obstacleIn = memoised((cluster: OwnCluster) =>
@@ -54,9 +59,16 @@ const obstacleIn = memoised((cluster: OwnCluster) =>
 
 /**
  * Derives a twin from the user's files.
+ * @param values the settings that all servers get. What the audit would say about them is no obstacle, because
+ *   users also try bad values
  * @throws NoTwinError if they lack something, or use an unsupported feature
  */
-export function designOf(whole: OwnCluster, options: TwinOptions, addCaveat: Input['addCaveat']): Design {
+export function designOf(
+  whole: OwnCluster,
+  options: TwinOptions,
+  values: Settings,
+  addCaveat: Input['addCaveat'],
+): Design {
   const given = withoutUnusedDrbd(whole, addCaveat);
   const obstacle = obstacleIn(given);
   if (obstacle !== undefined)
@@ -84,7 +96,8 @@ export function designOf(whole: OwnCluster, options: TwinOptions, addCaveat: Inp
       what: 'one secret for all servers, although yours differ',
       when: always,
     });
-  const cluster = withAddressAndExport(given, options, addCaveat);
+  const unedited = withAddressAndExport(given, options, addCaveat);
+  const cluster = editedCluster(unedited, values);
   const [configuration] = cluster.configurations;
   const { cib, haresources, keepalived, sources } = configuration;
   const mainFile = firstLineOf(
@@ -99,18 +112,16 @@ export function designOf(whole: OwnCluster, options: TwinOptions, addCaveat: Inp
       `no file defines the cluster's resources (expected haresources, keepalived.conf, or the configuration of Pacemaker); lab found only these files: ${sources.map(({ file }) => file).join(', ')}`,
       collectHint,
     );
-  const base = { configuration, options, mainFile, addCaveat, knownServices: twinServices };
+  const changed = changedSettingsOf(unedited.configurations[0], values);
+  const base = { configuration, changed, options, mainFile, addCaveat, knownServices: twinServices };
   const input = { ...base, system: systemFor(base) };
   ensureStorageScriptsRun(input);
-  addSystemCaveats(input);
+  addSystemCaveats(input, managers[kind]);
   const layout = layoutOf(cluster, input);
   reportUnusedOptions(layout, given.configurations[0]);
   const testedServices = usedServices(layout);
   const clients = testedServices.flatMap(({ clientSetup }) => clientSetup.clients);
-  const manager =
-    cib !== undefined
-      ? pacemakerManager(layout, cib)
-      : (kind === 'heartbeat' ? heartbeatManager : keepalivedManager)(layout);
+  const manager = managers[kind].designOf(layout);
   return { ...layout, testedServices, topology: topologyOf(layout, clients), manager };
 }
 
@@ -167,15 +178,12 @@ function systemFor({ configuration, options, addCaveat }: Omit<Input, 'system'>)
   return systems[options.system ?? (needsDebian13 ? 'debian-13' : 'debian-12')];
 }
 
-const softwareOf = {
-  pacemaker: ['Pacemaker', 'Corosync', 'resource-agents'],
-  heartbeat: ['heartbeat', 'resource-agents'],
-  keepalived: ['keepalived'],
-} as const;
-
-function addSystemCaveats({ configuration, options, system, mainFile, addCaveat }: Input): void {
+function addSystemCaveats(
+  { configuration, options, system, mainFile, addCaveat }: Input,
+  { software }: TwinManager,
+): void {
   const { release, versions } = system;
-  const names = ['DRBD', ...softwareOf[managerOf(configuration) ?? 'pacemaker']] as const;
+  const names = ['DRBD', ...software] as const;
   const caveat =
     options.debs === undefined && options.apt === undefined ? '' : ', unless your own packages replace them';
   addCaveat(

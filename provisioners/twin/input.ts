@@ -5,13 +5,15 @@ import type { Reliance } from '../../lab/results/cluster/twin-facts.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import type { System } from './system.ts';
 import type { KnownService } from './services/known-service.ts';
+import type { ChangedSetting } from '../../lab/own-cluster/patch/setting-edits.ts';
 
 /** `routine` marks what all twins share. A reliance says when the stand-in can decide a verdict. */
 export type Weight = 'routine' | Reliance;
 
 export interface Input {
-  /** The configuration of the first server. */
+  /** The configuration of the first server, with the changed settings. */
   configuration: Configuration;
+  changed: readonly ChangedSetting[];
   options: TwinOptions;
   system: System;
   /** The table `twinServices`. It is passed in, because its functions depend on the layout. */

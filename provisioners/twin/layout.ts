@@ -8,6 +8,7 @@ import { networksOf, type Networks } from './networks.ts';
 import { serversOf, type Servers } from './servers.ts';
 import { serviceTypeOf, type ServiceType } from './services/service-type.ts';
 import { storageOf, type Storage } from './storage.ts';
+import { disagreementsOf } from '../../lab/own-cluster/patch/tunables.ts';
 
 /** A group of resources that moves between the servers as a unit. */
 export interface TwinService {
@@ -30,6 +31,8 @@ export interface Layout extends Input, TwinService {
   services: TwinService[];
   networks: Networks;
   storage: Storage;
+  /** The settings on which the files disagree. Each server or resource keeps its own value. */
+  disagreements: string[];
 }
 
 /** The number of services is limited, because each additional service needs its own client machine. */
@@ -57,7 +60,12 @@ export function layoutOf(cluster: OwnCluster, input: Input): Layout {
     else addCaveat(other.at, `${ip} is not tested. To test it, set twin.address to ${ip} in lab.yaml.`);
   }
   const storage = storageOf(input, servers, networks, group);
-  return { ...input, ...first, servers, nodes: servers.map(({ node }) => node), services, networks, storage };
+  const nodes = servers.map(({ node }) => node);
+  const disagreements = disagreementsOf(
+    configuration,
+    servers.map((each) => each.configuration),
+  );
+  return { ...input, ...first, servers, nodes, services, networks, storage, disagreements };
 }
 
 /** Returns a copy of the layout that describes `service` instead of the first service. */

@@ -1,4 +1,3 @@
-import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { Resource } from '../../lab/own-cluster/model/resource.ts';
 import { kindOf, isBelow, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { placeText, valueOf } from '../../lab/own-cluster/source.ts';
@@ -59,7 +58,7 @@ function managerOf({ manager, servers, topology }: Design, settings: Settings): 
   };
 }
 
-function volumesOf({ storage, networks }: Design, settings: Settings): Volume[] {
+function volumesOf({ storage, networks, disagreements }: Design, settings: Settings): Volume[] {
   const drbd = (name: string, otherwise: number): number => Number(settings[`drbd.${name}`] ?? otherwise);
   return storage.resources.flatMap(({ name, options, hosts }) =>
     hosts.slice(0, 1).flatMap(({ address, port, volumes }) =>
@@ -76,8 +75,7 @@ function volumesOf({ storage, networks }: Design, settings: Settings): Volume[] 
         // ping-timeout is in tenths of a second.
         silenceMs: 1000 * drbd('ping-int', 10) + 100 * drbd('ping-timeout', 5),
         waitsForFencing:
-          settings['drbd.fencing'] === 'resource-and-stonith' ||
-          differsBetweenFiles(settings, 'drbd.fencing'),
+          settings['drbd.fencing'] === 'resource-and-stonith' || disagreements.includes('drbd.fencing'),
         resyncSeconds: numberSetting(settings, 'drbd.size') / drbdDefaultResyncMib,
         lacksVerifyAlg: valueOf(options, 'verify-alg') === undefined,
       })),

@@ -24,7 +24,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
   const clients = testedServices.flatMap((each) => each.clientSetup.clients);
   const hasOwnPackages = (design.options.debs ?? design.options.apt) !== undefined;
   for (const { layout } of testedServices)
-    ensureTargetsServe(layout, settings, (bug) => !correctsAgents(settings, bug) && !hasOwnPackages);
+    ensureTargetsServe(layout, (bug) => !correctsAgents(settings, bug) && !hasOwnPackages);
   const prepared = [
     ...twinServices.flatMap((service) => service.prepare?.(design, settings) ?? []),
     ...testedServices.flatMap((each) => each.clientSetup.preparation ?? []),

@@ -1,29 +1,22 @@
-import { askPacemakerAndCorosync } from '../../lab/own-cluster/audit/ask/answers.ts';
-import { audit } from '../../lab/own-cluster/audit/audit.ts';
-import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { placeText } from '../../lab/own-cluster/source.ts';
 import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import type { OwnPackages } from '../../lab/machines/platforms/platform.ts';
-import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import { standInText, type StandIn, type TwinFacts } from '../../lab/results/cluster/twin-facts.ts';
-import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
+import type { LiveSettings, PhaseMarker, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
-import { writeIntervalSetting, sizeSetting } from '../parts/cluster/cluster-settings.ts';
 import { versionsOf } from '../parts/guest/system.ts';
-import { additionsOf } from './additions.ts';
-import { agentsSetting, correctionsSetting } from './corrections.ts';
 import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
-import { serverNamed } from './servers.ts';
-import { usualDiskMib } from './storage.ts';
-import { timersOf } from './timers.ts';
-import { asWrittenSetting, tunablesOf, withDefault } from './tunables.ts';
 import { quotableScripts } from './own-scripts.ts';
-import { changedTunables, citableLines, settingLines } from './tuned-files.ts';
+import { citableLines, settingLines } from './cited-lines.ts';
+import { auditsOf, keptFindings } from './findings.ts';
+import { assignmentsOf, settingsOf } from './settings.ts';
+import { valuesOf } from '../../lab/own-cluster/patch/tunables.ts';
+import { uniformSettings } from '../../lab/results/as-written.ts';
 
 /** The packages whose versions are saved with each run. Every twin has all of them installed. */
 const recordedPackages = [
@@ -56,69 +49,70 @@ export interface TwinRequest {
  * @throws NoTwinError with what is missing or not supported
  */
 export function twinOf(cluster: OwnCluster, { name, path, options, packages, tools }: TwinRequest): Stack {
-  const design = designOf(cluster, options, () => undefined);
+  const design = designOf(cluster, options, {}, () => undefined);
   const { manager, topology, storage } = design;
   const { platform } = design.system;
   const clientSetups = design.testedServices.map(({ clientSetup }) => clientSetup);
   const disk =
     storage.resources.length > 0 ? 'DRBD' : storage.devices.length > 0 ? 'a shared disk' : 'no disk';
   const title = `Twin of ${name}: ${clientSetups.map((clientSetup) => clientSetup.title).join(' and ')} with ${disk} and ${manager.title}`;
-  /**
-   * Lists the differences from the user's cluster, by building a throwaway plan and collecting its
-   * `addCaveat` calls.
-   */
-  const standIns = (values: Settings): StandIn[] => {
-    const found = new Map<string, StandIn>();
-    const reporting = designOf(cluster, options, ({ file, line }, text, ...weights) => {
-      const reliances = weights.filter((each) => each !== 'routine');
-      const standIn: StandIn = {
-        file,
-        line,
-        text,
-        ...(weights.includes('routine') && { isRoutine: true }),
-        ...(reliances.length > 0 && { reliances }),
-      };
-      if (!found.has(text)) found.set(text, standIn);
-    });
-    sectionsOf(reporting, values, { authkeys: 'none' });
-    return [...found.values()];
-  };
+  const settings = settingsOf(design);
+  const variants = new Map<string, Variant>();
+  const variantWith = (given: Settings): Variant =>
+    variants.getOrInsertComputed(JSON.stringify(given), () => variantOf(cluster, options, given));
+  const audits = auditsOf(cluster, tools);
   const lines = Object.fromEntries(
     design.servers.toReversed().flatMap((each) => Object.entries(settingLines(each.configuration))),
   );
-  let findings: AuditFinding[] | undefined;
-  let audited: Promise<void> | undefined;
-  const stack = stackOf({
-    name,
-    title,
-    twin: (values) => ({
+  const factsOf = (given: Settings): TwinFacts => {
+    const { design: edited, values } = variantWith(given);
+    const findings = audits.findingsWith(given);
+    return {
       path,
       writes: clientSetups.some(({ records }) => records !== undefined),
       ...(disk === 'a shared disk' && { sharedDisk: true }),
       ...(disk === 'no disk' && { noDisk: true }),
-      standIns: standIns(values),
-      timers: timersOf(design, values),
+      standIns: standInsOf(cluster, options, given),
+      timers: edited.manager.timers(values).filter(({ seconds }) => seconds > 0),
       lines,
       statements: citableLines(cluster.configurations),
       definitions: definitionsOf(design),
-      ...(findings && auditFacts(findings, design, values)),
-    }),
-    settings: settingsOf(design),
-    validate: (values) => [
-      ...manager.validate(values),
-      ...clientSetups.flatMap((clientSetup) => clientSetup.validate?.(values) ?? []),
-    ],
+      ...(findings && {
+        set: assignmentsOf(design, settings, given),
+        findings: keptFindings(findings, design.servers, settings),
+      }),
+    };
+  };
+  const stack = stackOf({
+    name,
+    title,
+    twin: factsOf,
+    settings,
+    validate: (given) => {
+      const { design: edited, values } = variantWith(given);
+      const ofClients = edited.testedServices.flatMap(
+        ({ clientSetup }) => clientSetup.validate?.(values) ?? [],
+      );
+      return [...edited.manager.validate(values), ...ofClients];
+    },
     topology: () => topology,
     platform:
       packages === undefined ? platform : { ...platform, image: { ...platform.image, own: packages } },
     secretNames: ['authkeys'],
-    plan: (values, secrets) => ({
-      title,
-      introduction: standIns(values).map(standInText),
-      sections: sectionsOf(design, values, secrets),
-    }),
-    cluster: (values) => modelOf(design, values),
+    plan: (given, secrets) => {
+      const { design: edited, values } = variantWith(given);
+      const introduction = standInsOf(cluster, options, given).map(standInText);
+      return { title, introduction, sections: sectionsOf(edited, values, secrets) };
+    },
+    cluster: (given) => {
+      const { design: edited, values } = variantWith(given);
+      return modelOf(edited, values);
+    },
   });
+  const liveSteps: LiveSettings['steps'] = (given, changed) => {
+    const { design: edited, values } = variantWith(given);
+    return edited.manager.live?.steps(values, changed) ?? [];
+  };
   /**
    * Appends the file and line of the setting that determines a phase's length, e.g. `deadtime=10 (ha.cf:3)`.
    */
@@ -129,17 +123,46 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   };
   return {
     ...stack,
-    audit: () =>
-      (audited ??= Promise.all(
-        cluster.configurations.map(async (each) => (tools ? await askPacemakerAndCorosync(each, tools) : {})),
-      )
-        .catch(() => [])
-        .then((answers) => void (findings = audit(cluster, answers)))),
-    ...(manager.live && { live: manager.live }),
+    audit: audits.run,
+    ...(manager.live && { live: { ...manager.live, steps: liveSteps } }),
     scripts: () => quotableScripts(cluster.configurations.flatMap(({ sources }) => sources)),
     versionsCommand: versionsOf(recordedPackages),
     phases: (takeover, values) => stack.phases(takeover, values).map(withLine),
   };
+}
+
+/** The twin of the user's files after some settings have edited them. */
+interface Variant {
+  design: Design;
+  /** The given settings, completed by what the edited files say. */
+  values: Settings;
+}
+
+function variantOf(
+  cluster: OwnCluster,
+  options: TwinOptions,
+  given: Settings,
+  addCaveat: Design['addCaveat'] = () => undefined,
+): Variant {
+  const design = designOf(cluster, options, uniformSettings(given), addCaveat);
+  return { design, values: valuesOf(design.configuration, given) };
+}
+
+/** Lists the differences from the user's cluster, by building a throwaway plan and collecting its caveats. */
+function standInsOf(cluster: OwnCluster, options: TwinOptions, given: Settings): StandIn[] {
+  const found = new Map<string, StandIn>();
+  const { design, values } = variantOf(cluster, options, given, ({ file, line }, text, ...weights) => {
+    const reliances = weights.filter((each) => each !== 'routine');
+    found.getOrInsert(text, {
+      file,
+      line,
+      text,
+      ...(weights.includes('routine') && { isRoutine: true }),
+      ...(reliances.length > 0 && { reliances }),
+    });
+  });
+  sectionsOf(design, values, { authkeys: 'none' });
+  return [...found.values()];
 }
 
 /**
@@ -153,65 +176,4 @@ function definitionsOf({ configuration }: Design): TwinFacts['definitions'] {
       { file, line },
     ]),
   );
-}
-
-function settingsOf(design: Design): Setting[] {
-  const { configuration, servers, testedServices, storage } = design;
-  const volumes = Math.max(1, storage.devices.filter(({ logical }) => logical !== undefined).length);
-  const databases = resourcesOf(configuration, 'mariadb', 'postgresql').length;
-  const settings = [
-    ...tunablesOf(configuration).map(({ setting, written }) => ({
-      ...setting,
-      description: `${setting.description} ${written.length === 0 ? 'Your files do not set it' : `See ${written.map(({ at }) => placeText(at)).join(', ')}`}.`,
-    })),
-    ...new Map(
-      testedServices.flatMap(({ clientSetup }) => clientSetup.settings).map((each) => [each.name, each]),
-    ).values(),
-    withDefault(sizeSetting(usualDiskMib), usualDiskMib * volumes * (1 + databases)),
-    withDefault(writeIntervalSetting, testedServices[0].clientSetup.records === undefined ? 100 : 250),
-    agentsSetting(design),
-    correctionsSetting,
-    ...additionsOf(configuration),
-  ];
-  const tunablesByServer = servers.map((each) => tunablesOf(each.configuration));
-  return [...settings, ...asWrittenSetting(settings, tunablesByServer)];
-}
-
-/**
- * Returns the settings that differ from the files, and the audit findings that still apply with these
- * settings.
- */
-function auditFacts(
-  findings: readonly AuditFinding[],
-  design: Design,
-  values: Settings,
-): Pick<TwinFacts, 'findings' | 'set'> {
-  const all = settingsOf(design);
-  const exists = (setting: string): boolean => all.some(({ name }) => setting.startsWith(`${name}=`));
-  const inFiles = Object.fromEntries(all.map(({ name, defaults }) => [name, defaults.current]));
-  const changed = all
-    .filter(({ name }) => name in values && name !== 'asWritten' && !differsBetweenFiles(values, name))
-    .filter(({ name }) => values[name] !== inFiles[name] || differsBetweenFiles(inFiles, name));
-  const changedLines = design.servers
-    .flatMap((each) => changedTunables(each.configuration, values))
-    .flatMap(({ written }) => written.map(({ at }) => placeText(at)));
-  const optionIn = (setting = ''): string => setting.replace(/=.*/, '').replace(/.*\./, '');
-  const aboutServers = ['no-fencing', 'fence-delay-eats-timeout', 'no-takeover'];
-  const machineName = (name: string): string => serverNamed(design.servers, name)?.node ?? name;
-  const stillApplies = (each: AuditFinding): boolean =>
-    each.isNotReproducedByTwin !== true &&
-    !changedLines.includes(placeText(each)) &&
-    !changed.some(({ name }) => optionIn(name) === optionIn(each.set?.[0]));
-  return {
-    set: changed.map(({ name }) => `${name}=${String(values[name])}`),
-    findings: findings.filter(stillApplies).map(({ id, file, line, message, remedy, about, set }) => ({
-      id,
-      file,
-      line,
-      message,
-      remedy,
-      ...(about && { about: aboutServers.includes(id) ? about.map(machineName) : about }),
-      ...(set?.every(exists) && { set }),
-    })),
-  };
 }

@@ -14,7 +14,6 @@ import { volumeGroupsOf } from './lvm/volume-groups.ts';
 import type { Server } from './servers.ts';
 import { sharedDisks } from './shared-disks.ts';
 import { backingDisk, diskCommands, minorsOf, usualDiskMib } from './storage.ts';
-import { tunedText } from './tuned-files.ts';
 
 /** @param initialData commands that put the data of the services on the mounted file systems */
 export function storageSection(layout: Layout, settings: Settings, initialData: string[]): PlanSection {
@@ -23,7 +22,7 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
   const diskMounts = storage.mounts
     .filter(({ type }) => type !== 'none')
     .sort((a, b) => a.directory.length - b.directory.length);
-  const activated = volumeGroupsOf(layout, settings);
+  const activated = volumeGroupsOf(layout);
   // Several resources may activate volumes of one group.
   const groups = [...new Map(activated.map((group) => [group.name, group])).values()];
   const deviceOf = (minor: number): string =>
@@ -65,7 +64,7 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
             ({ device, directory, type }) => `echo '${device} ${directory} ${type} noauto 0 0' >>/etc/fstab`,
           ),
       ]),
-      ...(isShared ? [] : drbdSteps(layout, settings)),
+      ...(isShared ? [] : drbdSteps(layout)),
       run(
         [servers[0].node],
         'Create the file systems and the data of the services',
@@ -91,13 +90,13 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
   };
 }
 
-function drbdSteps({ storage }: Layout, settings: Settings): PlanStep[] {
+function drbdSteps({ storage }: Layout): PlanStep[] {
   const nodes = storage.dataServers.map(({ node }) => node);
   const count = storage.resources.flatMap(minorsOf).length;
   const everyDevice = (state: string): string =>
     `cat /proc/drbd; [ "$(grep -c ' ${state} ' /proc/drbd)" = ${count} ]`;
   return [
-    ...storage.dataServers.flatMap((server) => drbdFileSteps(server, storage.added, settings)),
+    ...storage.dataServers.flatMap((server) => drbdFileSteps(server, storage.added)),
     run(nodes, 'Write the meta-data and bring the resources up', [
       'drbdadm create-md --force all </dev/null',
       'drbdadm up all </dev/null',
@@ -135,26 +134,21 @@ function replicaCommands(resources: readonly DrbdResource[], { host }: Server, s
   ];
 }
 
-function drbdFileSteps(
-  { node, configuration }: Server,
-  added: readonly DrbdResource[],
-  settings: Settings,
-): PlanStep[] {
+function drbdFileSteps({ node, configuration }: Server, added: readonly DrbdResource[]): PlanStep[] {
   const dropMissingIncludes = (text: string): string =>
     text.replace(/\binclude\s*"?([^";\s]+)"?\s*;/g, (statement, name) =>
       configuration.drbd?.missing.some((each) => each.text === name) === true ? '' : statement,
     );
-  const tuned = [...(configuration.drbd?.files ?? [])].map(
-    ([path, source]) =>
-      [path, { ...source, text: dropMissingIncludes(tunedText(source, configuration, settings)) }] as const,
+  const files = [...(configuration.drbd?.files ?? [])].map(
+    ([path, source]) => [path, { ...source, text: dropMissingIncludes(source.text) }] as const,
   );
   const translated = (): string =>
-    translateTo84(joinDrbdFiles(tuned.map(([, source]) => source)).lines)
+    translateTo84(joinDrbdFiles(files.map(([, source]) => source)).lines)
       .map(({ text }) => `${text}\n`)
       .join('');
   const texts = new Map(
     configuration.drbd?.refusedBy84 === undefined
-      ? tuned.map(([path, { text }]) => [path, text])
+      ? files.map(([path, { text }]) => [path, text])
       : [[drbdConf, translated()]],
   );
   const includes = [...texts.keys()].map((path) => `include ${JSON.stringify(path)};\n`).join('');

@@ -262,7 +262,7 @@ describe('the plan of a twin', () => {
     const request = { name: 'web', path, options: { address: '192.0.2.100' } };
     const twin = twinOf(await readCluster(await collect(path), await tools()), request);
     const settings = resolveSettings(twin, {});
-    await twin.audit?.();
+    await twin.audit?.(settings);
     expect(twin.twin?.(settings).findings?.find(({ id }) => id === 'no-fencing')?.about).to.include('left');
     expect(twin.waits(settings).failback).to.deep.equal({
       server: 'left',
@@ -455,7 +455,7 @@ describe('the plan of a twin', () => {
       expect(
         (await planOf(each, 'qdevice.timeout=2000'))('nfs2', 'corosync.conf').replaceAll(/#.*/g, ''),
       ).to.match(
-        /device \{\s+timeout: 2000\s+model: net\s+votes: 1\s+net \{\s+tls: off\s+host: 192.0.2.20\s+algorithm: ffsplit\s+\}\s+\}\s+\}\s+$/,
+        /device \{\s+model: net\s+votes: 1\s+timeout: 2000\s+net \{\s+host: 192.0.2.20\s+algorithm: ffsplit\s+tls: off\s+\}\s+\}\s+\}\s+$/,
       );
   });
 

@@ -40,7 +40,7 @@ export const mayImport: Readonly<Record<string, string>> = {
     'lab/machines/platforms lab/providers/qemu lab/software lab/stack lab/stack.ts lab/stack/plans lab/util',
   'lab/own-cluster/audit': 'lab/own-cluster lab/util',
   'lab/own-cluster/patch':
-    'lab/own-cluster lab/own-cluster/audit lab/results lab/software lab/stack.ts lab/util provisioners',
+    'lab/own-cluster lab/own-cluster/audit lab/results lab/software lab/stack.ts lab/stack/plans lab/util',
 
   // what the package exports
   'index.ts':

@@ -37,7 +37,7 @@ export async function prepareHost(context: CliContext, spec: LabSpec, progress: 
   ensureSupported(spec);
   await readClientFiles(spec.settings, context.cwd);
   await rememberHome(context, spec.home);
-  await spec.stack.audit?.();
+  await spec.stack.audit?.(spec.settings);
   for (const each of spec.stack.twin?.(spec.settings).standIns ?? [])
     progress.note(`stand-in: ${standInText(each)}`);
   if (spec.provider.name === 'qemu') await readyForQemu(context, spec, progress);

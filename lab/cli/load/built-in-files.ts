@@ -13,7 +13,7 @@ import { askAboutConfigurations, openCluster } from './open-cluster.ts';
  */
 export async function auditStack(request: ClusterRequest, context: CliContext): Promise<{ id: string }[]> {
   const { stack, settings } = request;
-  await stack.audit?.();
+  await stack.audit?.(settings);
   if (stack.twin !== undefined) return stack.twin(settings).findings ?? [];
   try {
     const { cluster, tools } = await openCluster(filesOfStack(request), context);

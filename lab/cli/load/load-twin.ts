@@ -2,7 +2,6 @@ import { basename, join, resolve } from 'node:path';
 import { createHash } from 'node:crypto';
 import { readFile, readdir } from 'node:fs/promises';
 import { twinOf } from '../../../provisioners/twin/stack.ts';
-import { withDefault } from '../../../provisioners/twin/tunables.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
 import { rememberStackFile, checkedSettings } from '../../stack/settings.ts';
@@ -15,6 +14,7 @@ import type { OwnPackages } from '../../machines/platforms/platform.ts';
 import { readConfigFile } from '../../util/input/config-file.ts';
 import { configFile, type LabConfig } from '../labs/config.ts';
 import { ensureTrusted } from './trusted-file.ts';
+import { withDefault } from '../../own-cluster/formats/tunable.ts';
 
 /** Returns the twin of the cluster in a folder or an archive. */
 export async function loadTwin(path: string, context: CliContext): Promise<Stack> {

@@ -38,7 +38,7 @@ export async function filesSubject(request: FilesRequest, context: CliContext): 
   const remedies = remediesOf(cluster, findings).changes;
   const variants = new Map<string, Promise<Variant>>();
   const instructions = { diff: '', needs: [], commands: [], set: [], unpatched: [] };
-  await spec.stack.audit?.();
+  await spec.stack.audit?.(spec.settings);
   return {
     changes: [
       ...remedies.map((change): Change => ({ ...change, purpose: 'flaw' })),
@@ -78,7 +78,6 @@ async function patchedVariant(
   const folder = join(copies, key, spec.stack.name);
   const instructions = await writePatch(path, cluster, [...changes], folder, tools);
   const chosen = await stackFrom(folder, context);
-  await chosen.stack.audit?.();
   // Values from --set and lab.yaml must not override those of the patch.
   const changed = assignments(changes.flatMap(({ set = [] }) => set));
   const given = Object.entries({ ...givenSettings, ...changed }).filter(

@@ -35,7 +35,11 @@ export async function withRunner<T>(
     }
     return await work({
       ready: (spec, progress) => prepareHost(context, spec, progress),
-      run: pool?.run ?? runOnce,
+      run: async (spec, scenario, options) => {
+        // The runs of one command may have different settings, and so different findings.
+        await spec.stack.audit?.(spec.settings);
+        return await (pool?.run ?? runOnce)(spec, scenario, options);
+      },
       writePage,
       remove: (spec, progress) =>
         pool?.forget(spec) ?? progress.step('remove the lab', () => down(spec, { purge: true })),

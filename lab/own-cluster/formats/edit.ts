@@ -68,6 +68,9 @@ export type KeepalivedEdit = { kind: 'keepalived'; script?: string } & Pair;
 export type HaCfEdit = { kind: 'ha.cf' } & Pair;
 export type NfsEdit = { kind: 'nfs.conf' } & Pair;
 
+/** A timeout of SBD. No patch has it, because it may be in the header of a disk. */
+export type SbdEdit = { kind: 'sbd'; setting: string } & Pair;
+
 /** Moves a resource of haresources behind another one. */
 export interface HaresourcesEdit {
   kind: 'haresources';
@@ -78,19 +81,25 @@ export interface HaresourcesEdit {
 /** A setting of the twin that none of the cluster's files holds, such as nfs.mountOptions. */
 export type OutsideEdit = { kind: 'outside' } & Pair;
 
-export type Edit =
-  | CibEdit
+/** Gives an option a value. Settings make only such edits. */
+export type OptionEdit =
+  | DefaultEdit
+  | AttributeEdit
+  | OperationEdit
   | CorosyncEdit
   | DrbdEdit
   | KeepalivedEdit
   | HaCfEdit
-  | HaresourcesEdit
   | NfsEdit
-  | OutsideEdit;
+  | SbdEdit;
 
-const otherKinds = ['corosync', 'drbd', 'keepalived', 'ha.cf', 'haresources', 'nfs.conf', 'outside'];
+export type Edit = OptionEdit | CibEdit | HaresourcesEdit | OutsideEdit;
 
-export const isCibEdit = (edit: Edit): edit is CibEdit => !otherKinds.includes(edit.kind);
+const otherKinds = ['corosync', 'drbd', 'keepalived', 'ha.cf', 'haresources', 'nfs.conf', 'sbd', 'outside'];
+
+export function isCibEdit<Some extends Edit>(edit: Some): edit is Extract<Some, CibEdit> {
+  return !otherKinds.includes(edit.kind);
+}
 
 export function editsOfKind<Kind extends Edit['kind']>(
   edits: readonly Edit[],

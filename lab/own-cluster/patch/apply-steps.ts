@@ -2,16 +2,14 @@
 import { posix } from 'node:path';
 import type { OwnCluster } from '../cluster.ts';
 import { sourcesOf } from '../source.ts';
-import { xmlOf } from '../../util/xml/element.ts';
 import { clientSettings } from './commands/commands.ts';
 import { bytesOf } from './draft.ts';
 import { editFiles, type Drafts } from './edit-files.ts';
 import { CannotEdit, isCibEdit, type Edit } from '../formats/edit.ts';
 import { differFor, type Differ } from './file-diffs.ts';
-import { editCibXml } from '../formats/cib/edit.ts';
-import { spliced } from '../formats/splice.ts';
 import type { Step } from './plan-changes.ts';
 import type { UserFiles } from './user-files.ts';
+import { editedXml } from './edited-cib.ts';
 
 export interface Outcome {
   diff: string;
@@ -156,7 +154,7 @@ function withCibAsXml({ configurations }: OwnCluster, copy: UserFiles, steps: re
     if (corosync === undefined && cib.impliedCorosync !== undefined)
       throw new CannotEdit("XML would lack the effect of 'pcs cluster setup'.");
     const edits = steps.flatMap((step) => step.edits?.[n] ?? []).filter(isCibEdit);
-    const xml = edits.reduce((text, edit) => spliced(text, editCibXml(text, edit)), xmlOf(cib.configuration));
+    const xml = editedXml(cib, edits);
     const isAloneInFile = configuration.sources.every(
       ({ file, kind }) => file !== cib.source.file || kind === cib.source.kind,
     );

@@ -16,6 +16,12 @@ export interface FileChange extends Advice {
   finding?: string;
 }
 
+/** Splits `name=value`. */
+export function assignmentOf(text: string): [name: string, value: string] {
+  const [name = '', ...rest] = text.split('=');
+  return [name, rest.join('=')];
+}
+
 /** A shell command for the user's machines, to be run as root. */
 export interface Command {
   on: 'one server' | 'every server' | 'every client';

@@ -1,6 +1,6 @@
 // A file while it is being edited. It keeps the bytes that an edit does not touch.
 import { isUtf8 } from 'node:buffer';
-import type { Source } from '../source.ts';
+import { linesOf, type Source } from '../source.ts';
 import { CannotEdit } from '../formats/edit.ts';
 import { lastFirst, type Splice } from '../formats/splice.ts';
 
@@ -65,6 +65,14 @@ export function textOfSource({ lines }: Draft, source: Source, all: readonly Sou
 
 export function withSplices(draft: Draft, splices: readonly Splice[]): Draft {
   return { ...draft, lines: lastFirst(splices).reduce(withSplice, draft.lines) };
+}
+
+/** Returns a source with these splices. Its `lines` have the numbers that they have in the user's file. */
+export function editedSource(source: Source, splices: readonly Splice[]): Source {
+  const given = linesOf(source).map(({ text, at }) => ({ text, ending: '\n', origin: at.line }));
+  const edited = lastFirst(splices).reduce(withSplice, given);
+  const lines = edited.map(({ text, origin }) => ({ text, at: { file: source.file, line: origin } }));
+  return { ...source, text: lines.map(({ text }) => text).join('\n'), lines };
 }
 
 function withSplice(lines: readonly DraftLine[], { from, to, text }: Splice): DraftLine[] {

@@ -1,21 +1,15 @@
-// Finds the files that an edit concerns, and lets the editor of their language make it.
+// Makes an edit in the user's files as they are on the disk.
 import { isTaskFile } from '../input/ansible.ts';
 import type { Configuration } from '../cluster.ts';
-import { optionOf, sourcesOf, type Source } from '../source.ts';
+import { sourcesOf, type Source } from '../source.ts';
 import { draftOf, textOf, textOfSource, withSplices, type Draft } from './draft.ts';
-import { drbdVersionOf } from '../formats/drbd/version.ts';
-import { CannotEdit, isCibEdit, type CibEdit, type Edit, type NfsEdit } from '../formats/edit.ts';
+import { CannotEdit, isCibEdit, type CibEdit, type Edit } from '../formats/edit.ts';
 import { editCibXml } from '../formats/cib/edit.ts';
-import { editCorosync } from '../formats/corosync/edit.ts';
 import { editCrmsh } from '../formats/crmsh/edit.ts';
-import { editDrbd, resourcesWithOption } from '../formats/drbd/edit.ts';
-import { editHaCf, editHaresources } from '../formats/heartbeat/edit.ts';
-import { editKeepalived } from '../formats/keepalived/edit.ts';
-import { editNfsConf } from '../formats/nfs/edit.ts';
-import { addPcsCommands, editPcsCommand, editPcsSetup, pcsCalls } from '../formats/pcs/edit.ts';
-import type { Splice } from '../formats/splice.ts';
+import { addPcsCommands, editPcsCommand, pcsCalls } from '../formats/pcs/edit.ts';
 import { hasOldPcs } from './commands/pacemaker.ts';
 import { fileBehind, type UserFiles } from './user-files.ts';
+import { targetOf, type Editor } from './edit-targets.ts';
 
 /** The files that have been edited so far, by name. */
 export type Drafts = Map<string, Draft>;
@@ -28,8 +22,6 @@ export interface Workspace {
   /** Returns false for an editor's result that the patch could not show. */
   canShow: (file: string, draft: Draft) => boolean;
 }
-
-type Editor = (text: string) => Splice[] | undefined;
 
 /** Edits one source. Returns false if the editor finds no place in it. */
 function editSource(
@@ -72,69 +64,6 @@ export function editFiles(workspace: Workspace, configuration: Configuration, ed
   if (first === undefined) throw new CannotEdit(`${name} is not among your files.`);
   const results = sources.map((source) => editSource(workspace, configuration, source, editor));
   if (!results.includes(true)) throw new CannotEdit(`lab finds no place for this in ${first.file}.`);
-}
-
-interface Target {
-  name: string;
-  sources: Source[];
-  editor: Editor;
-}
-
-function targetOf(configuration: Configuration, edit: Exclude<Edit, CibEdit>): Target {
-  const ofKind = (kind: Source['kind'], name: string, editor: Editor): Target => ({
-    name,
-    sources: sourcesOf(configuration, kind),
-    editor,
-  });
-  switch (edit.kind) {
-    case 'corosync':
-      if (configuration.corosync === undefined && configuration.cib?.impliedCorosync !== undefined)
-        return ofKind('pcs', 'corosync.conf', (text) => editPcsSetup(text, edit));
-      return ofKind('corosync', 'corosync.conf', (text) => editCorosync(text, edit));
-    case 'drbd': {
-      const context = {
-        isNine: drbdVersionOf(configuration) === '9',
-        resourcesWithOption: resourcesWithOption(configuration, edit.name),
-      };
-      const sources = [...(configuration.drbd?.files.values() ?? [])];
-      return { name: "DRBD's configuration", sources, editor: (text) => editDrbd(text, edit, context) };
-    }
-    case 'keepalived':
-      return {
-        name: 'keepalived.conf',
-        sources: keepalivedFiles(configuration),
-        editor: (text) => editKeepalived(text, edit),
-      };
-    case 'ha.cf':
-      return ofKind('ha.cf', 'ha.cf', (text) => editHaCf(text, edit));
-    case 'haresources':
-      return ofKind('haresources', 'haresources', (text) => editHaresources(text, edit));
-    case 'nfs.conf':
-      return {
-        name: 'nfs.conf',
-        sources: nfsFiles(configuration, edit),
-        editor: (text) => editNfsConf(text, edit),
-      };
-    case 'outside':
-      throw new CannotEdit(`lab can neither write ${edit.name} into your files, nor give commands for it.`);
-  }
-}
-
-/** Returns keepalived.conf and the files that it includes. */
-function keepalivedFiles(configuration: Configuration): Source[] {
-  const { source, lines = [] } = configuration.keepalived ?? {};
-  const included = sourcesOf(configuration, 'verbatim').filter(({ file }) =>
-    lines.some(({ at }) => at.file === file),
-  );
-  return source === undefined ? [] : [source, ...included];
-}
-
-/** Returns the file that sets the option, or else the first one. */
-export function nfsFiles(configuration: Configuration, { name }: NfsEdit): Source[] {
-  const all = sourcesOf(configuration, 'nfs.conf');
-  const { file, line = 0 } = optionOf(configuration.nfsConf, `nfsd.${name}`)?.at ?? {};
-  const setting = all.filter((each) => each.file === file && each.text.split('\n')[line - 1]);
-  return (setting.length > 0 ? setting : all).slice(0, 1);
 }
 
 function editPacemaker(workspace: Workspace, configuration: Configuration, edit: CibEdit): void {

@@ -1,10 +1,9 @@
 // What the user's system must have before the patch, and the settings that give the twin the same.
 import { dirname } from 'node:path/posix';
 import type { Configuration } from '../cluster.ts';
-import type { Resource } from '../model/resource.ts';
 import { hasBug, mayHaveBug, packagedBugs, type BugName, type PackagedBug } from '../packaged-bugs.ts';
 import { resourcesOf } from '../resources.ts';
-import { firstLineOf, isOn, valueOf } from '../source.ts';
+import { isOn, valueOf } from '../source.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { correctionCommands } from './corrections/commands.ts';
 import type { Command } from './change.ts';
@@ -16,13 +15,14 @@ import {
   portblockCopyCommands,
   whyPortblockCopy,
 } from '../../software/pacemaker/portblock.ts';
+import { withEdits } from './edited-cluster.ts';
 
 export function needsOf(
   configuration: Configuration,
   edits: readonly Edit[],
 ): { needs: Command[]; set: string[] } {
   const names = Object.keys(packagedBugs) as BugName[];
-  const patched = withEdits(configuration, edits);
+  const patched = withEdits(configuration, editsOfKind(edits, 'param', 'drbd'));
   // A bug that only the patch makes the cluster meet is corrected even if the user is unlikely to have it.
   const installed = names.filter((name) => {
     const bug = packagedBugs[name];
@@ -46,24 +46,6 @@ export function needsOf(
     set: hasNoBugOfDebian
       ? ['agents=corrected']
       : ['agents=packaged', ...(corrections.length > 0 ? [`corrections=${corrections.join('+')}`] : [])],
-  };
-}
-
-/** Returns the configuration with the parameters and handlers that decide whether it meets a bug. */
-function withEdits(configuration: Configuration, edits: readonly Edit[]): Configuration {
-  const { cib, drbd } = configuration;
-  const withParams = (resource: Resource): Resource => {
-    const own = editsOfKind(edits, 'param').filter(({ id }) => id === resource.id);
-    return {
-      ...resource,
-      params: [...resource.params, ...own.map(({ name, value }) => ({ name, value, at: resource.at }))],
-    };
-  };
-  const lines = editsOfKind(edits, 'drbd').map(({ value }) => ({ text: value, at: firstLineOf() }));
-  return {
-    ...configuration,
-    cib: cib && { ...cib, resources: cib.resources.map(withParams) },
-    drbd: drbd && { ...drbd, lines: [...drbd.lines, ...lines] },
   };
 }
 

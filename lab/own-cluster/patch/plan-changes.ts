@@ -1,11 +1,14 @@
 // Turns changes into edits for each server.
 import type { Configuration, OwnCluster } from '../cluster.ts';
 import { addressLastEdits } from './address-last.ts';
-import type { FileChange, Recipe } from './change.ts';
+import { assignmentOf, type FileChange, type Recipe } from './change.ts';
 import { dopdEdits } from './dopd.ts';
 import type { Edit } from '../formats/edit.ts';
 import { portblockEdits } from './portblock.ts';
-import { assignmentOf, editsOfSettings } from './setting-edits.ts';
+import { editsOfSettings } from './setting-edits.ts';
+import { tunablesOf } from './tunables.ts';
+import type { SettingValue } from '../../stack/plans/plan.ts';
+import { UsageError } from '../../util/errors.ts';
 
 /** The settings of a change, or its recipe. A step is written completely or not at all. */
 export interface Step {
@@ -37,7 +40,7 @@ export function stepsOf({ configurations }: OwnCluster, changes: readonly FileCh
   );
   for (const change of changes) {
     const set = (change.set ?? []).filter((each) => lastValues.get(assignmentOf(each)[0]) === change);
-    if (set.length > 0) add(change, set, (each, earlier) => editsOfSettings(each, set, earlier));
+    if (set.length > 0) add(change, set, (each, earlier) => editsOfAssignments(each, set, earlier));
   }
   const recipes = new Map(
     changes.flatMap((change) => (change.recipe ? [[JSON.stringify(change.recipe), change] as const] : [])),
@@ -47,6 +50,27 @@ export function stepsOf({ configurations }: OwnCluster, changes: readonly FileCh
   for (const change of [...recipes.values()].sort((a, b) => isPortblock(a) - isPortblock(b)))
     add(change, [], (each, earlier) => change.recipe && editsOfRecipe(each, change.recipe, earlier));
   return steps;
+}
+
+/** @throws UsageError for a value that its setting does not accept */
+function editsOfAssignments(
+  configuration: Configuration,
+  set: readonly string[],
+  earlier: readonly Edit[],
+): Edit[] {
+  const values: Record<string, SettingValue> = {};
+  const outside: Edit[] = [];
+  for (const [name, value] of set.map(assignmentOf)) {
+    const parsed = tunablesOf(configuration).get(name)?.setting.schema.safeParse(value);
+    if (parsed === undefined) outside.push({ kind: 'outside', name, value });
+    else if (parsed.success) values[name] = parsed.data;
+    else
+      throw new UsageError(
+        `${name}=${value}: ${parsed.error.issues[0]?.message ?? ''}`,
+        'give another value',
+      );
+  }
+  return [...outside, ...editsOfSettings(configuration, values, earlier)];
 }
 
 function editsOfRecipe(

@@ -71,6 +71,7 @@ export function showsEdit(configuration: Configuration, edit: Edit): boolean {
       return startsAfter(edit.after, edit.id);
     case 'nfs.conf':
       return valueOf(nfsConf, `nfsd.${edit.name}`) === edit.value;
+    case 'sbd':
     case 'outside':
       return true;
   }

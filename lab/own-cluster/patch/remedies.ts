@@ -5,13 +5,11 @@ import type { Configuration, OwnCluster } from '../cluster.ts';
 import { isBelow, isInPlainClone, kindOf, movingWith, resourcesOf, startedBefore } from '../resources.ts';
 import { valueOf } from '../source.ts';
 import { isOlderThan } from '../versions.ts';
-import { additionsOf } from '../../../provisioners/twin/additions.ts';
-import { tunablesOf } from '../../../provisioners/twin/tunables.ts';
 import { addressLastEdits } from './address-last.ts';
-import type { FileChange } from './change.ts';
+import { assignmentOf, type FileChange } from './change.ts';
 import { dopdEdits } from './dopd.ts';
 import { wakeClients } from './portblock.ts';
-import { assignmentOf } from './setting-edits.ts';
+import { tunablesOf } from './tunables.ts';
 
 interface Case {
   finding: AuditFinding;
@@ -110,12 +108,8 @@ function changeFor(
   const change = { ...(source && { source }), ...remedy, reason: finding.consequence, finding: finding.id };
   if (remedy.recipe !== undefined) return change;
   const { set = [] } = finding;
-  const settings = [
-    ...tunablesOf(configuration).map(({ setting }) => setting),
-    ...additionsOf(configuration),
-  ];
   const isValid = ([name, text]: [string, string]): boolean =>
-    settings.find((each) => each.name === name)?.schema.safeParse(text).success === true;
+    tunablesOf(configuration).get(name)?.setting.schema.safeParse(text).success === true;
   return set.length > 0 && set.map(assignmentOf).every(isValid) ? { ...change, set } : undefined;
 }
 

@@ -1,24 +1,11 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { oneOf, optionWords, wholeSeconds } from '../../../lab/stack/setting-values.ts';
+import { oneOf, optionWords } from '../../../lab/stack/setting-values.ts';
+import { nfsTimeSettings } from '../../../lab/software/nfs/settings.ts';
 
-const timeDescriptions = {
-  'nfs.leaseTime': 'How long the server keeps the state of a silent NFSv4 client.',
-  'nfs.graceTime':
-    'How long clients may reclaim their locks after the NFS server starts. During this time, new locks and new NFSv4 ' +
-    'opens are refused. It ends early when all clients have reclaimed.',
-};
-
-/**
- * Returns the settings for the NFSv4 lease time and grace period. `note` is appended to their descriptions.
- */
-export const nfsTimeSettings = (note = ''): Setting[] =>
-  Object.entries(timeDescriptions).map(([name, description]) => ({
-    name,
-    description: `${description} The default is the same as in the kernel${note}.`,
-    ...wholeSeconds({ current: 90 }, { min: 10, max: 3600 }),
-  }));
+// package.json exports this file, and stacks of users may import these names from it.
+export { nfsTimeSettings };
 
 export function nfsTimerProblems(values: Settings): string[] {
   return numberSetting(values, 'nfs.graceTime') < numberSetting(values, 'nfs.leaseTime')

@@ -2,7 +2,7 @@ import { fenceBehaviourLine } from '../../../lab/machines/fabric/fencing.ts';
 import type { FenceDevice } from '../../../lab/own-cluster/fence-agents.ts';
 import { optionOf, type Place } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
-import type { Settings } from '../../../lab/stack.ts';
+import type { Setting, Settings } from '../../../lab/stack.ts';
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { file } from '../../parts/guest/steps.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
@@ -10,9 +10,18 @@ import { behaviourOf, behaviourPath, commonBehaviour } from '../fencing/power-sw
 import { slowBootSteps } from '../fencing/slow-boot.ts';
 import type { Layout } from '../layout.ts';
 import type { Server } from '../servers.ts';
+import { bootSetting, powerSwitchSettings } from '../fencing/settings.ts';
+import { valuesOf } from '../../../lab/own-cluster/patch/tunables.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
 
 export function hasFenceDevice({ servers }: Layout): boolean {
   return servers.some(({ configuration }) => optionOf(configuration.haCf, 'stonith', 'stonith_host'));
+}
+
+export function fenceSettings(configuration: Configuration): Setting[] {
+  if (optionOf(configuration.haCf, 'stonith', 'stonith_host') === undefined) return [];
+  return [...powerSwitchSettings([]), bootSetting(numberSetting(valuesOf(configuration), 'deadtime'))];
 }
 
 /** Returns the plugin with which a server fences its peer. heartbeat keeps the last one that applies. */

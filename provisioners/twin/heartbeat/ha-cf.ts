@@ -1,14 +1,22 @@
-import { optionOf, sourcesOf, valueOf, type Option } from '../../../lab/own-cluster/source.ts';
-import type { Settings } from '../../../lab/stack.ts';
+import {
+  optionOf,
+  sourcesOf,
+  valueOf,
+  type Option,
+  linesOf,
+  type Source,
+} from '../../../lab/own-cluster/source.ts';
 import { serialPort } from '../../parts/heartbeat/heartbeat-media.ts';
 import { standInFor } from '../fencing/power-switch.ts';
 import { fenceReliances } from '../fencing/reliances.ts';
 import type { Weight } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import type { Server } from '../servers.ts';
-import { changedTunables, tunedText } from '../tuned-files.ts';
 import { fenceDeviceOf } from './fence-device.ts';
 import { always } from '../occasions.ts';
+import { readHaCf } from '../../../lab/own-cluster/formats/heartbeat/read.ts';
+import { failsBack } from '../../../lab/own-cluster/formats/heartbeat/options.ts';
+import { editsOfKind } from '../../../lab/own-cluster/formats/edit.ts';
 
 /** The ha.cf of one server while it is being adapted. */
 interface Draft {
@@ -16,53 +24,50 @@ interface Draft {
   server: Server;
   /** The index of the other server. */
   peer: 0 | 1;
-  settings: Settings;
-  /** The options in the user's file. */
   options: readonly Option[];
   lines: string[];
+  /** The number that each of `lines` has in the user's file. */
+  numbers: readonly number[];
 }
 
 /** Returns the ha.cf of a server: the user's file, with the few changes that a twin needs. */
-export function haCfOf(layout: Layout, server: Server, settings: Settings): string {
+export function haCfOf(layout: Layout, server: Server): string {
+  const source = sourcesOf(server.configuration, 'ha.cf')[0] ?? generatedHaCf(layout);
   const draft: Draft = {
     layout,
     server,
     peer: server === layout.servers[0] ? 1 : 0,
-    settings,
-    options: server.configuration.haCf ?? [],
-    lines: startingLines(layout, server, settings),
+    options: server.configuration.haCf ?? readHaCf(source),
+    lines: source.text.trimEnd().split('\n'),
+    numbers: linesOf(source).map(({ at }) => at.line),
   };
   for (const option of draft.options) adaptOption(option, draft);
   addFenceDevice(draft);
   addMissingOptions(draft);
   replaceLegacyFailback(draft);
-  addChangedSettings(draft);
   return `${draft.lines.join('\n')}\n`;
 }
 
-function startingLines(
-  { networks, addCaveat, mainFile }: Layout,
-  { configuration }: Server,
-  settings: Settings,
-): string[] {
-  const [source] = sourcesOf(configuration, 'ha.cf');
-  if (source !== undefined) return tunedText(source, configuration, settings).trimEnd().split('\n');
+function generatedHaCf({ networks, changed, addCaveat, mainFile }: Layout): Source {
   addCaveat(mainFile, 'There is no ha.cf; heartbeat uses its defaults.', {
     what: 'a ha.cf that lab has generated',
     when: always,
   });
-  return [`bcast ${networks.all[0].nic}`];
+  const edits = editsOfKind(
+    changed.flatMap((each) => each.edits),
+    'ha.cf',
+  );
+  const lines = [`bcast ${networks.all[0].nic}`, ...edits.map(({ name, value }) => `${name} ${value}`)];
+  return { file: 'ha.cf', kind: 'ha.cf', text: lines.join('\n') };
 }
 
-function replace(
-  { at }: Option,
-  line: string,
-  why: string,
-  { lines, layout }: Draft,
-  ...weights: Weight[]
-): void {
-  lines[at.line - 1] = line;
-  layout.addCaveat(at, why, ...weights);
+function setLine({ at }: Option, line: string, { lines, numbers }: Draft): void {
+  lines[numbers.indexOf(at.line)] = line;
+}
+
+function replace(option: Option, line: string, why: string, draft: Draft, ...weights: Weight[]): void {
+  setLine(option, line, draft);
+  draft.layout.addCaveat(option.at, why, ...weights);
 }
 
 function adaptOption(option: Option, draft: Draft): void {
@@ -83,7 +88,7 @@ function adaptOption(option: Option, draft: Draft): void {
     });
   if (name === 'logfacility' && value === 'none')
     replace(option, '', 'heartbeat also logs to syslog.', draft);
-  if (name.startsWith('stonith')) draft.lines[at.line - 1] = '';
+  if (name.startsWith('stonith')) setLine(option, '', draft);
 }
 
 /** If the user gave one file for both servers, its ucast line names the peer on only one of them. */
@@ -119,26 +124,15 @@ function addMissingOptions({ layout, options, lines }: Draft): void {
   layout.addCaveat(place, 'heartbeat also logs to syslog.');
 }
 
-function replaceLegacyFailback({ layout, server, settings, options, lines }: Draft): void {
+function replaceLegacyFailback(draft: Draft): void {
+  const { layout, options, lines } = draft;
   const failback = optionOf(options, 'auto_failback');
-  const isLegacy = (failback?.value ?? 'legacy') === 'legacy' && settings['autoFailback'] === true;
-  const isChanged = changedTunables(server.configuration, settings).some(
-    ({ setting }) => setting.name === 'autoFailback',
-  );
-  if (!isLegacy || isChanged) return;
-  lines[failback === undefined ? lines.length : failback.at.line - 1] = 'auto_failback on';
+  if ((failback?.value ?? 'legacy') !== 'legacy' || !failsBack(options)) return;
+  if (failback === undefined) lines.push('auto_failback on');
+  else setLine(failback, 'auto_failback on', draft);
   layout.addCaveat(
     failback?.at ?? layout.mainFile,
     'auto_failback is on instead of legacy, because heartbeat ignores hb_standby in legacy mode.',
     { what: 'auto_failback on', instead: 'legacy', when: { events: ['standby-requested'] } },
   );
-}
-
-/**
- * Appends the changed settings that have no line in the user's file. Names with a dot belong to other files.
- */
-function addChangedSettings({ server, settings, lines }: Draft): void {
-  for (const { setting, written, text } of changedTunables(server.configuration, settings))
-    if (written.length === 0 && !setting.name.includes('.'))
-      lines.push(`${setting.name.replace('autoFailback', 'auto_failback')} ${text}`);
 }

@@ -8,11 +8,11 @@ import { heartbeat } from '../../parts/heartbeat/manager.ts';
 import { timerProblems } from '../../parts/heartbeat/settings.ts';
 import { powerSwitchDelays } from '../fencing/power-switch.ts';
 import type { Layout } from '../layout.ts';
-import { clusterLog, type ManagerDesign } from '../manager.ts';
+import { clusterLog, type ManagerDesign, type TwinManager } from '../manager.ts';
 import { serverNamed } from '../servers.ts';
 import { parseLog } from '../../../lab/software/syslog.ts';
 import { attemptsCommand, finalFailureIn, refusesToStart } from '../../../lab/software/heartbeat/log.ts';
-import { hasFenceDevice } from './fence-device.ts';
+import { fenceSettings, hasFenceDevice } from './fence-device.ts';
 import { heartbeatSteps } from './steps.ts';
 
 /** Detects that heartbeat has given up starting the service. */
@@ -53,13 +53,16 @@ const deadLinks: NonNullable<Manager['obstacles']> = (server) => ({
   },
 });
 
-export function heartbeatManager(layout: Layout): ManagerDesign {
+export const heartbeatManager: TwinManager = { software: ['heartbeat', 'resource-agents'], designOf };
+
+function designOf(layout: Layout): ManagerDesign {
   const { configuration, servers, group, address, storage } = layout;
   const line = configuration.haresources?.find(({ resources }) => resources.includes(address));
   const preferred = serverNamed(servers, line?.node) ?? servers[0];
   return {
     title: 'heartbeat',
     preferred,
+    settings: fenceSettings(configuration),
     // Reject only timers that keep heartbeat from starting. It merely warns of a bad warntime, and initdead
     // is checked below, so the two overrides disable those checks.
     validate: (settings) => [
@@ -104,6 +107,14 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         waits: { ...base.waits, startMs: base.waits.startMs + 1000 * secondsOf('wfc-timeout') },
       };
     },
+    timers: (settings) => [
+      {
+        setting: 'initdead',
+        seconds: numberSetting(settings, 'initdead'),
+        starts: { events: ['manager-started'] },
+        stoppedBy: ['peer-active', 'peer-dead'],
+      },
+    ],
     // heartbeat logs only when a script begins, so a resource counts as started when the next script begins.
     started: (resource) => {
       const next = group[group.indexOf(resource) + 1];

@@ -33,7 +33,7 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
   const { haCf } = layout.configuration;
   return [
     ...servers.flatMap((server) => [
-      file([server.node], '/etc/ha.d/ha.cf', haCfOf(layout, server, settings)),
+      file([server.node], '/etc/ha.d/ha.cf', haCfOf(layout, server)),
       file(
         [server.node],
         '/etc/ha.d/haresources',

@@ -4,26 +4,13 @@ import { isOff, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import { defaultMissedAdverts, survivedPauseMs } from '../../../lab/software/keepalived/timers.ts';
 import { wakingMs } from '../../../lab/software/pause-limit.ts';
 import type { PauseLimit, Settings } from '../../../lab/stack.ts';
-import { addedOptions } from '../additions.ts';
 import type { Layout } from '../layout.ts';
-import { changedTunables } from '../tuned-files.ts';
-import { serverSettings } from '../tunables.ts';
 
-/** Returns the timers with which a vrrp_instance runs on the twin. Each instance has its own. */
-export function timersOfInstance(
-  configuration: Configuration,
-  instance: Instance,
-  settings: Settings,
-): Settings {
-  const written = valueOf(instance.options, 'advert_int');
-  const isAdded = addedOptions(configuration, settings).some(([name]) => name === 'advert_int');
-  const isChanged = changedTunables(configuration, settings).some(
-    ({ setting }) => setting.name === 'advert_int',
-  );
-  const isSet = isAdded || (isChanged && written !== undefined);
+/** Each vrrp_instance has its own timers. */
+export function timersOfInstance({ keepalived }: Configuration, instance: Instance): Settings {
   return {
-    advert_int: Number(isSet ? settings['advert_int'] : (written ?? 1)),
-    down_timer_adverts: missedAdvertsOf(configuration.keepalived, instance),
+    advert_int: Number(valueOf(instance.options, 'advert_int') ?? 1),
+    down_timer_adverts: missedAdvertsOf(keepalived, instance),
   };
 }
 
@@ -40,24 +27,26 @@ function missedAdvertsOf(keepalived: Keepalived | undefined, { options }: Instan
 }
 
 /** A pause hits all instances of a server, also those whose address the twin does not test. */
-export function pauseLimitsOf({ servers }: Layout, settings: Settings): PauseLimit[] {
+export function pauseLimitsOf({ servers }: Layout): PauseLimit[] {
   return servers.flatMap(({ configuration }) => [
     ...(configuration.keepalived?.instances ?? []).map((instance) => ({
-      ms: survivedPauseMs(timersOfInstance(configuration, instance, settings)),
+      ms: survivedPauseMs(timersOfInstance(configuration, instance)),
     })),
-    ...checkLimits(configuration, serverSettings(configuration, settings)),
+    ...checkLimits(configuration),
   ]);
 }
 
 /** A check that is running when the pause begins times out. With `fall 1`, that is enough to fail it. */
-function checkLimits({ keepalived }: Configuration, settings: Settings): PauseLimit[] {
+function checkLimits({ keepalived }: Configuration): PauseLimit[] {
   const tracked = (keepalived?.instances ?? [])
     .flatMap(({ options }) => options)
     .flatMap(({ name, value }) => (name === 'track_script' ? value.split(' ', 1) : []));
-  return tracked
-    .filter((name) => Number(settings[`${name}.fall`] ?? 1) <= 1)
-    .map((name) => ({
-      ms: 1000 * Number(settings[`${name}.timeout`] ?? settings[`${name}.interval`] ?? 1) - wakingMs,
+  return tracked.flatMap((name) => {
+    const options = keepalived?.checks.find((check) => check.name === name)?.options;
+    if (Number(valueOf(options, 'fall') ?? 1) > 1) return [];
+    return {
+      ms: 1000 * Number(valueOf(options, 'timeout') ?? valueOf(options, 'interval') ?? 1) - wakingMs,
       obstacle: `The vrrp_script ${name} can time out in such a pause, and fails at once. Give it 'fall 2'.`,
-    }));
+    };
+  });
 }

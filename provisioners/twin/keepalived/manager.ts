@@ -1,5 +1,5 @@
 import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
-import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
+import { optionOf, valueOf, secondsOf } from '../../../lab/own-cluster/source.ts';
 import type { Hopeless } from '../../../lab/stack/plans/plan.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
 import type { Settings } from '../../../lab/stack.ts';
@@ -12,12 +12,13 @@ import { condition } from '../../parts/guest/conditions.ts';
 import { run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
-import { clusterLog, type ManagerDesign } from '../manager.ts';
+import { clusterLog, type ManagerDesign, type TwinManager } from '../manager.ts';
 import { pauseLimitsOf, timersOfInstance } from './instance-timers.ts';
 import { confStep, keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
 import { parseKeepalivedLine, entersFault, lastStateCommand } from '../../../lab/software/keepalived/log.ts';
 import { drbdSilenceMs } from '../../../lab/software/drbd/timers.ts';
 import { advertSecondsOf, detectionTimer } from '../../../lab/software/keepalived/timers.ts';
+import type { ClusterTimer } from '../../../lab/results/cluster/twin-facts.ts';
 
 /**
  * Kernel and network events that show that a resource has started. keepalived does not log what its scripts
@@ -29,14 +30,17 @@ const startEvents: Partial<Record<ResourceKind, Ending[]>> = {
   filesystem: [['mounted']],
 };
 
-export function keepalivedManager(layout: Layout): ManagerDesign {
+export const keepalivedManager: TwinManager = { software: ['keepalived'], designOf };
+
+function designOf(layout: Layout): ManagerDesign {
   const preferred = masterOf(layout);
   return {
     title: 'keepalived',
     preferred,
+    settings: [],
     validate: (settings) => (advertSecondsOf(settings) > 0 ? [] : ['advert_int must be a number of seconds']),
-    steps: (settings, _secrets, serves) => [
-      ...keepalivedSteps(layout, settings),
+    steps: (_settings, _secrets, serves) => [
+      ...keepalivedSteps(layout),
       run([preferred.node], 'Start keepalived', [startUnit('keepalived.service')]),
       wait([preferred.node], 'the service to run', `${serves} || { tail ${clusterLog}; false; }`, {
         hopeless: givenUp(layout, preferred.node),
@@ -46,7 +50,7 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
     live: {
       accepts: (name) => name === 'advert_int',
       steps: (settings) => [
-        ...layout.servers.map((server) => confStep(layout, server, settings)),
+        ...layout.servers.map((server) => confStep(layout, server)),
         // The pause lets each server hear the other with the new interval.
         run(layout.nodes, 'Let keepalived read its configuration again', [
           'systemctl reload keepalived.service',
@@ -56,7 +60,25 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
     },
     started: (resource) => startEvents[kindOf(resource)] ?? [['connection-accepted'], ['service-holder']],
     model: (settings) => modelOf(layout, settings),
+    timers: (settings) => timersOf(layout, settings),
   };
+}
+
+function timersOf(layout: Layout, settings: Settings): ClusterTimer[] {
+  const secondsIn = (name: string): number => secondsOf(String(settings[name] ?? 0)) || 0;
+  const preemption: ClusterTimer = {
+    setting: 'preempt_delay',
+    seconds: modelOf(layout, settings).failsBack ? secondsIn('preempt_delay') : 0,
+    starts: { events: ['became-backup'], about: [masterOf(layout).node] },
+    stoppedBy: ['became-master', 'fault-state'],
+  };
+  const checks = (layout.configuration.keepalived?.checks ?? []).map(({ name }): ClusterTimer => ({
+    setting: `${name}.interval`,
+    seconds: secondsIn(`${name}.interval`) * Number(settings[`${name}.fall`] ?? 1),
+    starts: { fault: 'service' },
+    stoppedBy: ['check-failed'],
+  }));
+  return [preemption, ...checks];
 }
 
 /**
@@ -84,7 +106,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
   const tested = instances.find(({ resources }) => resources.some(({ id }) => id === layout.address.id));
   const instance = tested ?? instances[0];
   const { options, name = '' } = instance ?? {};
-  const timers = instance === undefined ? settings : timersOfInstance(configuration, instance, settings);
+  const timers = instance === undefined ? settings : timersOfInstance(configuration, instance);
   const interval = advertSecondsOf(timers);
   const advertisements = detectionTimer(timers);
   const deadSeconds = advertisements.mostSeconds;
@@ -96,10 +118,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
   };
   const preemptSeconds = Number(settings['preempt_delay'] ?? valueOf(options, 'preempt_delay') ?? 0);
   const startMs = 1000 * (deadSeconds + preemptSeconds);
-  const preempts =
-    optionOf(options, 'nopreempt') === undefined
-      ? !isOn(String(settings['nopreempt']))
-      : valueOf(options, 'state') === 'MASTER';
+  const preempts = optionOf(options, 'nopreempt') === undefined || valueOf(options, 'state') === 'MASTER';
   const failsBack = preempts && outranksPeerOnReturn(layout);
   const start = 'systemctl start keepalived';
   const stop = 'systemctl stop keepalived';
@@ -149,7 +168,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     },
     detectionMs: 1000 * deadSeconds,
     heartbeatIntervalMs: 1000 * interval,
-    pauseLimits: pauseLimitsOf(layout, settings),
+    pauseLimits: pauseLimitsOf(layout),
     failsBack,
     joinSeconds: deadSeconds + preemptSeconds,
     waits: {

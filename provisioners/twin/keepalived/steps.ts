@@ -1,8 +1,6 @@
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { placeText, valueOf, type Source } from '../../../lab/own-cluster/source.ts';
+import { placeText, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
-import type { Settings } from '../../../lab/stack.ts';
-import { joinKeepalived } from '../../../lab/own-cluster/formats/keepalived/includes.ts';
 import { weightedChecks } from '../../../lab/own-cluster/model/keepalived.ts';
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { secretStandIn } from '../../../lab/util/text/secrets.ts';
@@ -12,7 +10,6 @@ import { mountPointsOf, type Layout } from '../layout.ts';
 import { vrrpOwner } from '../network-hints.ts';
 import { unitOf, reportIfReplaced } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
-import { tunedText } from '../tuned-files.ts';
 import { replacedChecks, type ReplacedCheck } from './checks.ts';
 import { withErrorLog } from './script-log.ts';
 import { always } from '../occasions.ts';
@@ -59,11 +56,11 @@ function hasOneFile([one, other]: Layout['servers']): boolean {
   return one.configuration.keepalived?.source.file === other.configuration.keepalived?.source.file;
 }
 
-export function confStep(layout: Layout, server: Server, settings: Settings): PlanStep {
-  return file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings));
+export function confStep(layout: Layout, server: Server): PlanStep {
+  return file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server));
 }
 
-export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
+export function keepalivedSteps(layout: Layout): PlanStep[] {
   const { servers, nodes, mainFile, addCaveat } = layout;
   const hasDrbd = layout.storage.resources.length > 0;
   if (hasDrbd)
@@ -73,7 +70,7 @@ export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] 
     });
   return [
     ...servers.flatMap((server) => [
-      confStep(layout, server, settings),
+      confStep(layout, server),
       ...(server.configuration.keepalived?.scripts ?? []).flatMap(({ text: path, at, source }) => {
         if (replacedChecks(layout, server).some((each) => each.at === at)) return [];
         if (source === undefined)
@@ -108,19 +105,13 @@ function withUsableKey(line: string): string {
   return /\bkey\s+\d+\s/.test(line) ? line.replaceAll(secretStandIn, secretStandIn.padEnd(32, '-')) : line;
 }
 
-function confOf(layout: Layout, server: Server, settings: Settings): string {
+function confOf(layout: Layout, server: Server): string {
   const { configuration } = server;
-  const source = configuration.keepalived?.source;
-  if (source === undefined) return '';
-  const tuned = (each: Source): Source => ({
-    ...each,
-    text: tunedText({ ...each, kind: 'keepalived' }, configuration, settings),
-  });
-  const copied = configuration.sources.filter(({ kind }) => kind === 'verbatim');
+  if (configuration.keepalived === undefined) return '';
   const checks = replacedChecks(layout, server);
   for (const { at, caveat, what, instead } of checks)
     layout.addCaveat(at, caveat, { what, instead, when: always });
-  const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) => {
+  const lines = configuration.keepalived.lines.map((line) => {
     const check = checks.find(({ at }) => placeText(at) === placeText(line.at));
     return check === undefined ? line.text : withCheck(line.text, check);
   });
@@ -131,7 +122,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
     `${server.node} gets the same keepalived.conf, as BACKUP with a lower priority.`,
     { what: `a keepalived.conf that lab has derived for ${server.node}`, when: always },
   );
-  const options = configuration.keepalived?.instances[0]?.options;
+  const options = configuration.keepalived.instances[0]?.options;
   const [own, peer] = ['unicast_src_ip', 'unicast_peer'].map((name) => valueOf(options, name));
   const master = layout.servers.indexOf(masterOf(layout));
   const mastersAddress = own ?? layout.networks.heartbeat[0]?.addresses[master];

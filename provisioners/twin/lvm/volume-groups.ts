@@ -1,11 +1,9 @@
 import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { metaOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { isOn } from '../../../lab/own-cluster/source.ts';
-import type { Settings } from '../../../lab/stack.ts';
+import { isOn, valueOf } from '../../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { volumeAccessModes } from '../real-agents.ts';
-import { paramOf } from '../tuned-files.ts';
 
 /**
  * How a volume group is kept from being active on two servers: not at all, by a tag, or by a server's system
@@ -32,16 +30,16 @@ const defaultTag = 'pacemaker';
  * Returns a volume group for each resource that activates one.
  * @throws NoTwinError if the twin cannot create it
  */
-export function volumeGroupsOf({ configuration, storage }: Layout, settings: Settings): VolumeGroup[] {
+export function volumeGroupsOf({ configuration, storage }: Layout): VolumeGroup[] {
   return resourcesOf(configuration, 'volumes').flatMap((resource) => {
     const { id, at } = resource;
-    const param = (name: string): string | undefined => paramOf(resource, name, settings);
+    const param = (name: string): string | undefined => valueOf(resource.params, name);
     const name = plainWord(param('volgrpname') ?? param('vgname'), 'the volume group', at);
     const devices = storage.devices.filter(({ logical }) => logical?.group === name);
     const volumes = [...new Set(devices.flatMap(({ logical }) => logical?.name ?? []))];
     const isStopped = /^stopped$/i.test(metaOf(configuration, resource, 'target-role')?.value ?? '');
     if (isStopped && devices.length === 0) return [];
-    const access = accessOf(resource, settings);
+    const access = accessOf(resource);
     const only = param('lvname');
     if (devices[0] === undefined || (only !== undefined && !volumes.includes(only)))
       throw new NoTwinError(
@@ -53,9 +51,9 @@ export function volumeGroupsOf({ configuration, storage }: Layout, settings: Set
   });
 }
 
-function accessOf(resource: Resource, settings: Settings): Access {
-  if (resource.type === 'LVM') return isOn(paramOf(resource, 'exclusive', settings)) ? 'tagging' : 'plain';
-  const mode = paramOf(resource, 'vg_access_mode', settings);
+function accessOf(resource: Resource): Access {
+  if (resource.type === 'LVM') return isOn(valueOf(resource.params, 'exclusive')) ? 'tagging' : 'plain';
+  const mode = valueOf(resource.params, 'vg_access_mode');
   const supported = volumeAccessModes.find((each) => each === mode);
   if (supported !== undefined) return supported;
   throw new NoTwinError(

@@ -1,6 +1,6 @@
 import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import { setsOf } from '../../../lab/own-cluster/formats/cib/pairs.ts';
-import { oldNameByNewName, setAgent, type Cib, metaAttributes } from '../../../lab/own-cluster/model/cib.ts';
+import { oldNameByNewName, setAgent, type Cib } from '../../../lab/own-cluster/model/cib.ts';
 import { resourcesOf, outermostOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, optionOf } from '../../../lab/own-cluster/source.ts';
 import {
@@ -13,13 +13,10 @@ import {
 import { versionOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { follows, locationRule } from '../../parts/pacemaker/pacemaker-cib.ts';
-import { addedOptions } from '../additions.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
 import { drbdNames, minorsOf } from '../storage.ts';
-import { operationName } from '../tunables.ts';
-import { changedTunables } from '../tuned-files.ts';
 import { adaptAgent } from './agents.ts';
 import { nodeIdOf } from './corosync.ts';
 import { fences, powerSwitchParams } from './fence-devices.ts';
@@ -59,7 +56,7 @@ export function firstResourceOf(layout: Layout): Ids & { isPromoted: boolean } {
   return { primitive: first.id, outermost: outermostOf(first).id, isPromoted: false, isAdded: false };
 }
 
-/** Returns the user's configuration of Pacemaker, with the changed settings and the stand-ins. */
+/** Returns the user's configuration of Pacemaker, with the stand-ins. */
 export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Settings): Element {
   const configuration = structuredClone(cib.configuration);
   const section = (tag: string): Element => {
@@ -67,9 +64,6 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
     if (!configuration.children.includes(found)) configuration.children.push(found);
     return found;
   };
-  const changed = changedTunables(layout.configuration, settings);
-  applyChangedSettings(section, new Map(changed.map(({ setting, text }) => [setting.name, text])));
-  for (const [name, value] of addedOptions(layout.configuration, settings)) addOption(section, name, value);
   for (const primitive of descendantsOf(configuration, 'primitive')) {
     const resource = cib.resources.find(({ id }) => id === attribute(primitive, 'id'));
     if (resource !== undefined) adaptAgent(layout, resource, primitive);
@@ -123,64 +117,6 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
 
 /** Returns the CIB section with this tag, and creates it if it is missing. */
 type Section = (tag: string) => Element;
-
-/** Returns the elements that have settings, each with the prefix of its setting names. */
-function ownersOf(section: Section): (readonly [string, Element])[] {
-  return [
-    ['property', section('crm_config')] as const,
-    ...['rsc_defaults', 'op_defaults'].map((tag) => [tag, section(tag)] as const),
-    ...descendantsOf(section('resources'), 'primitive', 'group', 'clone', 'master').map(
-      (each) => [attribute(each, 'id'), each] as const,
-    ),
-  ];
-}
-
-/** Adds a property, a meta attribute, a parameter, or an option of an operation. */
-function addOption(section: Section, setting: string, value: string): void {
-  const [id, owner] = ownersOf(section).findLast(([each]) => setting.startsWith(`${each}.`)) ?? [];
-  if (id === undefined || owner === undefined) return;
-  const [name = '', key] = setting.slice(id.length + 1).split('.');
-  if (key === undefined) {
-    const tag = metaAttributes.includes(name) ? 'meta_attributes' : 'instance_attributes';
-    setPairs(owner, { [name]: value }, id === 'property' ? 'cluster_property_set' : tag);
-    return;
-  }
-  const [action = '', role] = name.split('-');
-  const own = descendantsOf(owner, 'op').filter(
-    (each) => operationName(id, attribute(each, 'name'), attribute(each, 'role')) === `${id}.${name}`,
-  );
-  for (const each of own) each.attributes[key] = value;
-  if (own.length > 0) return;
-  // Two monitors of a resource must not have the same interval.
-  const interval = action !== 'monitor' ? '0' : role === undefined ? '20s' : '19s';
-  if (childrenOf(owner, 'operations').length === 0) owner.children.push(element('operations', {}));
-  childrenOf(owner, 'operations')[0]?.children.push(
-    element('op', { id: `lab-${id}-${name}`, name: action, interval, ...(role && { role }), [key]: value }),
-  );
-}
-
-function applyChangedSettings(section: Section, changed: ReadonlyMap<string, string>): void {
-  const pending = new Map(changed);
-  for (const [id, owner] of ownersOf(section)) {
-    const set = (of: Element, key: string, name: string): void => {
-      const value = changed.get(name);
-      if (value !== undefined) of.attributes[key] = value;
-      pending.delete(name);
-    };
-    for (const each of owner.children.flatMap((child) => childrenOf(child, 'nvpair', 'op')))
-      if (each.tag === 'nvpair') set(each, 'value', `${id}.${attribute(each, 'name')}`);
-      else
-        for (const key of Object.keys(each.attributes))
-          set(each, key, `${operationName(id, attribute(each, 'name'), attribute(each, 'role'))}.${key}`);
-    // Add the settings that had no XML entry to overwrite, because their value was a default or came from a
-    // template.
-    for (const [name, value] of pending)
-      if (name === 'op_defaults.timeout' && id === 'op_defaults')
-        setPairs(owner, { timeout: value }, 'meta_attributes');
-      else if (name.startsWith(`${id}.`) && attribute(owner, 'template') !== '')
-        setPairs(owner, { [name.slice(id.length + 1)]: value });
-  }
-}
 
 /**
  * Also sets each property that Pacemaker 3.0.2 renamed under its old name, because the twin's Pacemaker

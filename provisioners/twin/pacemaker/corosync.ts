@@ -12,13 +12,14 @@ import { versionOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
-import { corosyncSections } from '../additions.ts';
 import type { Layout } from '../layout.ts';
 import { quorumByPcs } from './quorum-by-pcs.ts';
 import { entryName, type Server } from '../servers.ts';
-import { serverSettings } from '../tunables.ts';
-import { tunedText } from '../tuned-files.ts';
-import { defaultTokenMs, quorumDeviceDefaults } from '../../../lab/software/corosync/timers.ts';
+import { defaultTokenMs } from '../../../lab/software/corosync/timers.ts';
+import { editCorosync } from '../../../lab/own-cluster/formats/corosync/edit.ts';
+import { totemTimers } from '../../../lab/own-cluster/formats/corosync/options.ts';
+import { spliced } from '../../../lab/own-cluster/formats/splice.ts';
+import { valuesOf } from '../../../lab/own-cluster/patch/tunables.ts';
 
 /** Returns why Corosync 3 cannot use the user's file in a twin; undefined if it can. */
 function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: Layout): Line | undefined {
@@ -56,18 +57,23 @@ export function nodeIdOf({ servers }: Layout, server: Server): number {
   return Number(valueOf(server.entry, 'nodeid') ?? servers.indexOf(server) + 1);
 }
 
+/** Returns the timers of a server's Corosync. Without any file of Corosync, only the settings have them. */
+export function corosyncValuesOf({ configuration }: Server, settings: Settings): Settings {
+  return corosyncOf(configuration) === undefined ? settings : valuesOf(configuration);
+}
+
 /**
  * Returns the corosync.conf of a server: the user's, or else a new one with the user's addresses and timers.
  */
-export function corosyncConfOf(layout: Layout, { configuration }: Server, clusterSettings: Settings): string {
-  // Where the servers' files disagree, uses this server's value.
-  const settings = serverSettings(configuration, clusterSettings);
+export function corosyncConfOf(layout: Layout, server: Server, settings: Settings): string {
+  const { configuration } = server;
+  const values = corosyncValuesOf(server, settings);
   const [source] = sourcesOf(configuration, 'corosync');
   const obstacle = whyUnusable(layout);
   if (source === undefined) {
-    const byPcs = quorumByPcs(configuration, settings);
-    const userQuorum = byPcs && withQuorumDevice({ ...layout, configuration }, byPcs, settings);
-    return generatedConf(layout, settings, { obstacle, hasOwnFile: false, userQuorum });
+    const byPcs = quorumByPcs(configuration);
+    const userQuorum = byPcs && withoutTls(layout, server, byPcs);
+    return generatedConf(layout, values, { obstacle, hasOwnFile: false, userQuorum });
   }
   const options = configuration.corosync?.options;
   const hasToken = optionOf(options, 'totem.token') !== undefined;
@@ -77,23 +83,23 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, cluste
       'Your files set no token, so its default is 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
       'routine',
     );
-  const text = withQuorumDevice(
-    { ...layout, configuration },
-    tunedText(source, configuration, clusterSettings),
-    settings,
-  );
+  const text = withoutTls(layout, server, source.text);
   if (obstacle !== undefined) {
     const userQuorum = optionOf(options, 'quorum.provider') && quorumSection(text);
-    return generatedConf(layout, settings, { obstacle, hasOwnFile: true, userQuorum });
+    return generatedConf(layout, values, { obstacle, hasOwnFile: true, userQuorum });
   }
-  const added = !hasToken && settings['token'] !== defaultTokenMs ? optionLines(settings, ['token']) : '';
-  return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${added}`).trimEnd()}\n`;
+  const hasOlderDefault = !hasToken && values['token'] !== defaultTokenMs;
+  return `${withTimers(text, hasOlderDefault ? ['token'] : [], values).trimEnd()}\n`;
 }
 
-function optionLines(settings: Settings, names: readonly string[]): string {
+function withOption(text: string, section: string, name: string, value: string): string {
+  return spliced(text, editCorosync(text, { kind: 'corosync', section, name, value }) ?? []);
+}
+
+function withTimers(conf: string, names: readonly string[], values: Settings): string {
   return names
-    .flatMap((name) => (name in settings ? `\n    ${name}: ${String(settings[name])}` : []))
-    .join('');
+    .filter((name) => name in values)
+    .reduce((text, name) => withOption(text, 'totem', name, String(values[name])), conf);
 }
 
 interface Replaced {
@@ -124,13 +130,14 @@ function generatedConf(
     const { member: name, entry } = server;
     return { id: nodeIdOf(layout, server), name, addresses, votes: valueOf(entry, 'quorum_votes') };
   });
-  const generated = corosyncConf({
+  const plain = corosyncConf({
     tokenMs: numberSetting(settings, 'token'),
     nodes,
     quorum: userQuorum ?? majorityQuorum,
     logFile: '/var/log/corosync/corosync.log',
     facility: 'daemon',
-  }).replace('totem {', `$&${optionLines(settings, corosyncSections.totem)}`);
+  });
+  const generated = withTimers(plain, totemTimers, settings);
   reportUnusedOptions(layout, generated);
   return generated;
 }
@@ -141,7 +148,7 @@ function reportUnusedOptions({ configuration, addCaveat }: Layout, generated: st
     // The nodes and the quorum section are carried over.
     if (/^(?:nodelist|quorum)\./.test(name)) return true;
     const key = name.replace(/.*\./, '');
-    // --set may have changed a number.
+    // Another server's file may have another number.
     return generated.includes(/^\d+$/.test(value) ? ` ${key}: ` : ` ${key}: ${value}\n`);
   };
   const unused = (corosyncOf(configuration)?.options ?? []).filter((option) => !isKept(option));
@@ -150,24 +157,12 @@ function reportUnusedOptions({ configuration, addCaveat }: Layout, generated: st
   addCaveat(unused[0].at, `The generated corosync.conf does not have your ${names.join(', ')}.`);
 }
 
-/**
- * Adapts the quorum device: turns TLS off, because the twin has no certificates, and adds each timeout that
- * the user has set with --set but not in the file.
- */
-function withQuorumDevice({ configuration, addCaveat }: Layout, text: string, settings: Settings): string {
+/** Turns TLS off for the quorum device, because the twin has no certificates. */
+function withoutTls({ addCaveat }: Layout, { configuration }: Server, text: string): string {
   const device = quorumDeviceOf(configuration);
   if (device === undefined) return text;
   addCaveat(device.at, 'corosync-qnetd runs on a machine of the twin, without TLS.');
-  const added = Object.entries(quorumDeviceDefaults).flatMap(([name, otherwise]) => {
-    const value = numberSetting(settings, `qdevice.${name}`);
-    return value === otherwise || optionOf(corosyncOf(configuration)?.options, `quorum.device.${name}`)
-      ? []
-      : `\n        ${name}: ${value}`;
-  });
-  return text
-    .replace(/^[ \t]*tls[ \t]*:.*\n/gm, '')
-    .replace(/^[ \t]*net[ \t]*\{/m, '$&\n            tls: off')
-    .replace(/^[ \t]*device[ \t]*\{/m, `$&${added.join('')}`);
+  return withOption(text, 'quorum.device.net', 'tls', 'off');
 }
 
 function quorumSection(text: string): string {

@@ -3,7 +3,7 @@ import { unfenceable } from '../../../lab/own-cluster/audit/fencing.ts';
 import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
-import type { Settings } from '../../../lab/stack.ts';
+import type { Setting, Settings } from '../../../lab/stack.ts';
 import {
   behaviourOf,
   commonBehaviour,
@@ -27,9 +27,21 @@ import {
 import type { FenceLevel } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { FenceDelay } from '../../../lab/software/pacemaker/timers.ts';
+import { bootSetting, powerSwitchSettings, secondsUntilFenced } from '../fencing/settings.ts';
+import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
 
 export function fences(settings: Settings): boolean {
   return isOn(String(settings['property.fencing-enabled'] ?? settings['property.stonith-enabled'] ?? true));
+}
+
+/** SBD needs no power switch. */
+export function fenceSettings(configuration: Configuration): Setting[] {
+  const switches = resourcesOf(configuration, 'fence').filter((each) => !isSbdDevice(each));
+  const hasSwitch = switches.length > 0 || sbdOf(configuration) === undefined;
+  return [
+    ...(hasSwitch ? powerSwitchSettings(switches) : []),
+    bootSetting(secondsUntilFenced(configuration)),
+  ];
 }
 
 /** Returns the servers that a device can switch off; all servers if its parameters name none. */
@@ -125,8 +137,7 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
     return levels.length > 0 ? levels : [{ devices: [], delays: powerSwitchDelays(settings), works: true }];
   const setting = `property.${wait.name}`;
   // `secondsOf` returns NaN for a negative value, which Pacemaker takes as twice the timeout of the watchdog.
-  const seconds =
-    secondsOf(String(settings[setting] ?? wait.value)) || 2 * numberSetting(settings, 'sbd.watchdogTimeout');
+  const seconds = secondsOf(wait.value) || 2 * numberSetting(settings, 'sbd.watchdogTimeout');
   return [
     ...levels,
     { devices: [], delays: [{ setting, seconds, ofDevice: watchdogExplanation }], works: true },
@@ -141,8 +152,7 @@ const watchdogExplanation = {
 function delaysOf(device: Resource, server: Server, settings: Settings): FenceDelay[] {
   const delayOf = (name: string): FenceDelay => {
     const setting = `${device.id}.${name}`;
-    const value = String(settings[setting] ?? valueOf(device.params, name) ?? 0);
-    return { setting, seconds: delaySecondsFor(server.member, value) };
+    return { setting, seconds: delaySecondsFor(server.member, valueOf(device.params, name)) };
   };
   const delayMax = delayOf('pcmk_delay_max');
   const pacemakerDelay = delayMax.seconds > 0 ? { ...delayMax, isRandom: true } : delayOf('pcmk_delay_base');

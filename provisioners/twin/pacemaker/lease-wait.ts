@@ -6,8 +6,8 @@ import type { Budget, PhaseMarker, Settings, Takeover } from '../../../lab/stack
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Layout } from '../layout.ts';
-import { operationName } from '../tunables.ts';
 import { fences } from './fence-devices.ts';
+import { operationName } from '../../../lab/own-cluster/formats/cib/options.ts';
 
 const settingOf = ({ id }: Resource): string => `${id}.wait_for_leasetime_on_stop`;
 

@@ -9,11 +9,10 @@ import { idleCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
 import { behaviourPath } from '../fencing/power-switch.ts';
 import type { Layout } from '../layout.ts';
 import type { Server } from '../servers.ts';
-import { serverSettings } from '../tunables.ts';
 import { cibOf } from './cib.ts';
 import { loadCibSteps } from './load-cib.ts';
 import { linkOptionsOf } from '../../../lab/own-cluster/formats/corosync/links.ts';
-import { corosyncConfOf, usesOwnConf } from './corosync.ts';
+import { corosyncConfOf, corosyncValuesOf, usesOwnConf } from './corosync.ts';
 import { behaviourFile } from './fence-devices.ts';
 
 /** These settings restart no service, and cannot decide whether the cluster starts. */
@@ -55,8 +54,9 @@ function corosyncSteps(layout: Layout, first: readonly string[], settings: Setti
       file([server.node], '/etc/corosync/corosync.conf', corosyncConfOf(layout, server, settings)),
     ),
     run(first, 'Let Corosync read its configuration again', [reloadCommand]),
-    ...layout.servers.map(({ node, configuration }) => {
-      const own = serverSettings(configuration, settings);
+    ...layout.servers.map((server) => {
+      const { node, configuration } = server;
+      const own = corosyncValuesOf(server, settings);
       const check = checkCommand(own, {
         furtherTokenMs: furtherTokenMsOf(layout.servers.length, own),
         links: usesOwnConf(layout) ? linkOptionsOf(configuration) : [{}],

@@ -1,7 +1,6 @@
 import { dirname } from 'node:path/posix';
-import type { Cib } from '../../../lab/own-cluster/model/cib.ts';
 import { secondsOf, valueOf, placeText } from '../../../lab/own-cluster/source.ts';
-import { xmlOf } from '../../../lab/util/xml/element.ts';
+import { xmlOf, attribute, descendantsOf, type Element } from '../../../lab/util/xml/element.ts';
 import type { PlanStep, Hopeless } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
@@ -18,17 +17,17 @@ import { behaviourPath } from '../fencing/power-switch.ts';
 import { slowBootSteps } from '../fencing/slow-boot.ts';
 import { plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
-import { clusterLog, type ManagerDesign } from '../manager.ts';
+import { clusterLog, type ManagerDesign, type TwinManager } from '../manager.ts';
 import { cibOf, initialLocationId, firstResourceOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
-import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
+import { behaviourFile, fenceDelays, fenceLevels, fences, fenceSettings } from './fence-devices.ts';
 import { ignoredSettingProblems } from './ignored-settings.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { linkOptionsOf } from '../../../lab/own-cluster/formats/corosync/links.ts';
 import { livePacemaker } from './live-changes.ts';
 import { monitorLimits } from './pause-limits.ts';
 import { loadCibSteps } from './load-cib.ts';
-import { metaSetting, preferenceOf, stickinessOf } from './preference.ts';
+import { preferenceOf, stickinessOf } from './preference.ts';
 import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
 import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
 import { quorumDeviceOf, sbdOf } from '../../../lab/own-cluster/fencing.ts';
@@ -38,10 +37,19 @@ import { sbdDisks } from '../shared-disks.ts';
 import { furtherTokenMsOf } from '../../../lab/software/corosync/timers.ts';
 import { watchdogLimits } from '../../../lab/software/sbd/timers.ts';
 import { dcDeadtimeSeconds } from '../../../lab/software/pacemaker/timers.ts';
+import { failureTimeoutOf, pacemakerTimers } from './timers.ts';
+import { parseXml } from '../../../lab/util/xml/parse.ts';
 
 const startTimeoutSeconds = 180;
 
-export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
+export const pacemakerManager: TwinManager = {
+  software: ['Pacemaker', 'Corosync', 'resource-agents'],
+  designOf,
+};
+
+function designOf(layout: Layout): ManagerDesign {
+  const { cib } = layout.configuration;
+  if (cib === undefined) throw new TypeError('a cluster with Pacemaker has a CIB');
   const { server: preferred, score } = preferenceOf(layout);
   const first = [preferred.node];
   const leader = firstResourceOf(layout);
@@ -50,6 +58,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   return {
     title: 'Pacemaker',
     preferred,
+    settings: fenceSettings(layout.configuration),
     validate: (settings) => [
       ...sbdSettingProblems(layout, settings),
       ...ignoredSettingProblems(layout, cib, preferred, settings),
@@ -74,6 +83,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
     live: livePacemaker(layout, cib, preferred),
     health: supportHealth(layout),
     started: ({ id }) => [['resource-started', id]],
+    timers: (settings) => pacemakerTimers(layout, settings),
     model: (settings) => {
       const longest = (names: RegExp): number => Math.max(0, ...timesOf(settings, names));
       const base = pacemaker(settings, {
@@ -88,14 +98,14 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         ...(quorumHelper && { voteMs: numberSetting(settings, 'qdevice.sync_timeout') }),
         fences: fences(settings),
         fenceDelays: (victim) => fenceDelays(layout, victim, settings),
-        failsBack: score > stickinessOf(layout, settings),
+        failsBack: score > stickinessOf(layout),
         monitors: {
           intervalSeconds: longest(/\.monitor[\w-]*\.interval$/) + longest(/\.dampen$/),
           timeoutSeconds: longest(/\.monitor[\w-]*\.timeout$|^op_defaults\.timeout$/),
         },
         servers: layout.nodes,
         failureTimeouts: timesOf(settings, /\.failure-timeout$/),
-        failureTimeoutOf: (id) => secondsOf(metaSetting(layout, settings, id, 'failure-timeout')),
+        failureTimeoutOf: (id) => failureTimeoutOf(layout, id),
         joinDelaySeconds: dcDeadtimeSeconds,
         timerSettings: 'consensus' in settings ? ['consensus'] : [],
         memberOf,
@@ -190,14 +200,23 @@ export function givenUp({ configuration, address }: Layout, mayRetry: boolean): 
   return async ({ seen, ask }) => {
     if (!/Failed \w+ Actions|UNCLEAN|OFFLINE/.test(seen)) return undefined;
     const status = (await ask(`${idleCommand}; ${statusCommand}`)) ?? '';
-    const isSettled =
-      status.includes('S_IDLE') && !/ online="false"| (?:unclean|pending)="true"/.test(status);
-    const [, id, node = ''] =
-      [...status.matchAll(/<failure op_key="([^"]+)_[a-z]+_\d+" node="([^"]+)".*/g)].find(
-        ([failure, id = '']) =>
-          (failure.includes(' exitcode="6"') && needed.includes(id)) ||
-          (failure.includes(' task="start"') && isSettled),
-      ) ?? [];
+    const root = parseXml(status);
+    const isUnsettled = (node: Element): boolean =>
+      attribute(node, 'online') === 'false' ||
+      ['unclean', 'pending'].some((name) => attribute(node, name) === 'true');
+    const isSettled = status.includes('S_IDLE') && !descendantsOf(root, 'node').some(isUnsettled);
+    const failures = descendantsOf(root, 'failure').map(
+      ({ attributes: { op_key = '', node = '', exitcode, task } }) => ({
+        id: op_key.replace(/_[a-z]+_\d+$/, ''),
+        node,
+        exitcode,
+        task,
+      }),
+    );
+    const { id, node = '' } =
+      failures.find(
+        (each) => (each.exitcode === '6' && needed.includes(each.id)) || (each.task === 'start' && isSettled),
+      ) ?? {};
     if (id === undefined || mayRetry) return undefined;
     const at = resourcesOf(configuration).find((each) => each.id === id)?.at;
     return {

@@ -1,6 +1,5 @@
-import { membersOf, locationsOf } from '../../../lab/own-cluster/resources.ts';
+import { membersOf, locationsOf, metaOf } from '../../../lab/own-cluster/resources.ts';
 import { attribute, childrenOf } from '../../../lab/util/xml/element.ts';
-import type { Settings } from '../../../lab/stack.ts';
 import { sum } from '../../../lab/results/figures.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed } from '../servers.ts';
@@ -37,16 +36,6 @@ export function preferenceOf({ configuration, servers, storage, group }: Layout)
 }
 
 /** Returns the sum of resource-stickiness over the service's resources. */
-export function stickinessOf(layout: Layout, settings: Settings): number {
-  return sum(layout.group.map(({ id }) => scoreOf(metaSetting(layout, settings, id, 'resource-stickiness'))));
-}
-
-/**
- * Returns a meta attribute of a resource, which may come from its group, its clone or the defaults; '0' if it
- * is not set.
- */
-export function metaSetting({ configuration }: Layout, settings: Settings, id: string, name: string): string {
-  const parents = configuration.cib?.resources.find((each) => each.id === id)?.parents ?? [];
-  const owners = [id, ...parents.map((each) => each.id), 'rsc_defaults'];
-  return String(owners.flatMap((owner) => settings[`${owner}.${name}`] ?? [])[0] ?? 0);
+export function stickinessOf({ configuration, group }: Layout): number {
+  return sum(group.map((each) => scoreOf(metaOf(configuration, each, 'resource-stickiness')?.value ?? '0')));
 }

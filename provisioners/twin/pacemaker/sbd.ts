@@ -9,7 +9,7 @@ import { file, run } from '../../parts/guest/steps.ts';
 import { plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { sbdDisks, storageHelper } from '../shared-disks.ts';
-import { serverSettings } from '../tunables.ts';
+import { valuesOf } from '../../../lab/own-cluster/patch/tunables.ts';
 
 /** The variables that the twin takes from the user's file, with the defaults of Debian. */
 const copiedVariables = { SBD_PACEMAKER: 'yes', SBD_STARTMODE: 'always', SBD_DELAY_START: 'no' };
@@ -52,7 +52,7 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
       when: { events: ['reset-itself', 'fence-confirmed'] },
     },
   );
-  if (sbd.watchdog === undefined)
+  if (sbd.watchdog === undefined || (paths.length > 0 && sbd.msgwait === undefined))
     addCaveat(
       sbd.at,
       `Your files do not include SBD's timeouts, so the twin uses the defaults. Add ${paths.length > 0 ? "the output of 'sbd -d <disk> dump' as sbd.txt" : '/etc/sysconfig/sbd'}.`,
@@ -65,7 +65,7 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
       return `${name}=${own === undefined ? otherwise : plainWord(own.value, name, own.at)}`;
     }),
     ...(paths.length > 0 ? [`SBD_DEVICE="${paths.join(';')}"`] : []),
-    `SBD_WATCHDOG_TIMEOUT=${serverSettings(server, settings)['sbd.watchdogTimeout'] ?? watchdog}`,
+    `SBD_WATCHDOG_TIMEOUT=${valuesOf(server)['sbd.watchdogTimeout'] ?? watchdog}`,
     ...Object.entries(fixedVariables).map(([name, value]) => `${name}=${value}`),
   ];
   return [

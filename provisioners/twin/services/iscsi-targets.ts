@@ -1,22 +1,17 @@
 import { packagedBugs, type PackagedBug } from '../../../lab/own-cluster/packaged-bugs.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import type { Settings } from '../../../lab/stack.ts';
 import { iscsiPort } from '../../parts/iscsi/iscsi-initiator.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
-import { paramOf } from '../tuned-files.ts';
 import { implementationOf } from './iscsi-implementation.ts';
+import { valueOf } from '../../../lab/own-cluster/source.ts';
 
 /**
  * Checks that the clients will be able to log in to their target.
  * @param keeps returns true if the twin runs Debian's agent with this bug
  * @throws NoTwinError if they will not
  */
-export function ensureTargetsServe(
-  layout: Layout,
-  settings: Settings,
-  keeps: (bug: PackagedBug) => boolean,
-): void {
+export function ensureTargetsServe(layout: Layout, keeps: (bug: PackagedBug) => boolean): void {
   const { configuration, group, networks } = layout;
   const agents = resourcesOf(configuration, 'target', 'lun').filter(({ type }) => type.startsWith('iSCSI'));
   const lio = agents.find((each) => implementationOf(configuration, each) === 'lio-t');
@@ -30,8 +25,7 @@ export function ensureTargetsServe(
   if (target === undefined || layout.serviceType.protocol !== 'iscsi') return;
   const { id, at } = target;
   if (lio === undefined) {
-    if (!keeps(packagedBugs.initiators) || paramOf(target, 'allowed_initiators', settings) !== undefined)
-      return;
+    if (!keeps(packagedBugs.initiators) || valueOf(target.params, 'allowed_initiators') !== undefined) return;
     throw new NoTwinError(
       at,
       `Debian's iSCSITarget lets tgt admit no initiator, because ${id} has no allowed_initiators`,
@@ -40,7 +34,7 @@ export function ensureTargetsServe(
   }
   const anyAddress = `0.0.0.0:${iscsiPort}`;
   const wanted = `${networks.service}:${iscsiPort}`;
-  const portals = (paramOf(target, 'portals', settings) ?? anyAddress)
+  const portals = (valueOf(target.params, 'portals') ?? anyAddress)
     .split(/\s+/)
     .map((portal) => (portal.includes(':') ? portal : `${portal}:${iscsiPort}`));
   if (portals.includes(wanted) || (portals.includes(anyAddress) && !keeps(packagedBugs.portal))) return;

@@ -26,14 +26,12 @@ import {
   type ClientSetup,
   type Preparation,
 } from './service.ts';
-import { differsBetweenFiles } from '../../../lab/results/implied-settings.ts';
-import { tunedText } from '../tuned-files.ts';
 import { onTakeover } from '../occasions.ts';
 
 const directory = `/mnt/${recordsFolder}`;
 
 export function prepareNfs(
-  { configuration, servers, nodes, addCaveat }: Layout,
+  { configuration, servers, nodes, disagreements, addCaveat }: Layout,
   settings: Settings,
 ): Preparation {
   const [first] = resourcesOf(configuration, 'nfs', 'export');
@@ -56,7 +54,7 @@ export function prepareNfs(
   // If the lease time or grace time differs between the user's servers, leave it out here, so that each keeps
   // its own value.
   const times = ['lease', 'grace']
-    .filter((name) => !differsBetweenFiles(settings, `nfs.${name}Time`))
+    .filter((name) => !disagreements.includes(`nfs.${name}Time`))
     .map((name) => `${name}-time=${numberSetting(settings, `nfs.${name}Time`)}\n`);
   const pathOf = (kind: string, name: string): string =>
     name === kind ? `/etc/${kind}` : `/etc/${kind}.d/${name}`;
@@ -67,7 +65,7 @@ export function prepareNfs(
           file(
             [server.node],
             pathOf(source.kind, nameOf(source).toLowerCase()),
-            `${tunedText(source, server.configuration, settings).trimEnd()}\n`,
+            `${source.text.trimEnd()}\n`,
           ),
         ),
       ),

@@ -224,7 +224,7 @@ describe('clusters with parts that are hard to read', function () {
     const quorum = /quorum \{[^]*/.exec(twin.file('ash', 'corosync.conf'))?.[0].replace(/\s+/g, ' ');
     expect(quorum).to.equal(
       'quorum { provider: corosync_votequorum device { model: net sync_timeout: 20000 votes: 1 ' +
-        'net { tls: off host: 192.0.2.9 algorithm: lms } } } ',
+        'net { host: 192.0.2.9 algorithm: lms tls: off } } } ',
     );
     expect(twin.commands).to.contain('corosync-qnetd.service');
   });

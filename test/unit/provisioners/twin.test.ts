@@ -117,13 +117,17 @@ describe('a twin', () => {
       options: {},
       tools,
     });
-    await stack.audit?.();
+    const facts = async (set: Settings) => {
+      const settings = resolveSettings(stack, set);
+      await stack.audit?.(settings);
+      return stack.twin?.(settings);
+    };
+    const { findings } = (await facts({})) ?? {};
     const once = asked;
-    await stack.audit?.();
+    await facts({ 'fence.actSeconds': 1 });
     expect(asked).to.equal(once);
-    const facts = (set: Settings) => stack.twin?.(resolveSettings(stack, set));
-    const [remedy = ''] = facts({})?.findings?.find(({ id }) => id === 'unwatched')?.set ?? [];
-    const remedied = facts({ [remedy.replace(/=.*/, '')]: '20s' });
+    const [remedy = ''] = findings?.find(({ id }) => id === 'unwatched')?.set ?? [];
+    const remedied = await facts({ [remedy.replace(/=.*/, '')]: '20s' });
     expect(remedied?.set).to.deep.equal([remedy]);
     expect(remedied?.findings?.map(({ id }) => id)).not.to.include('unwatched');
   });

@@ -4,9 +4,9 @@ import { corosyncOf } from '../../nodes.ts';
 import { checkCommand } from '../../../software/corosync/reload.ts';
 import { furtherTokenMsOf } from '../../../software/corosync/timers.ts';
 import { linkOptionsOf } from '../../formats/corosync/links.ts';
-import { serverSettings } from '../../../../provisioners/twin/tunables.ts';
 import type { Command } from '../change.ts';
 import type { CorosyncEdit } from '../../formats/edit.ts';
+import { valuesOf } from '../tunables.ts';
 
 const timers = ['token', 'consensus', 'token_coefficient'];
 
@@ -15,7 +15,7 @@ export function corosyncCheck(configuration: Configuration, edits: readonly Coro
   const changed = edits.filter(({ section, name }) => section === 'totem' && timers.includes(name));
   if (changed.length === 0) return [];
   const settings = {
-    ...serverSettings(configuration, {}),
+    ...valuesOf(configuration),
     ...Object.fromEntries(changed.map(({ name, value }) => [name, Number(value)])),
   };
   const nodeCount = sectionsOf(corosyncOf(configuration), 'nodelist.node').length;

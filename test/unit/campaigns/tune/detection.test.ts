@@ -142,7 +142,7 @@ describe('the pause that a tuning promises', function () {
     it('ignores down_timer_adverts in strict mode, as keepalived does', async () => {
       const text = withGlobal(withOption('down_timer_adverts 10'), 'vrrp_strict');
       const [files] = (await clusterOf(tools, { 'keepalived.conf': text })).configurations;
-      const timers = files.keepalived?.instances.map((each) => timersOfInstance(files, each, {}));
+      const timers = files.keepalived?.instances.map((each) => timersOfInstance(files, each));
       expect(timers).to.deep.equal([{ advert_int: 1, down_timer_adverts: 3 }]);
     });
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { resourcesOf, startedBefore } from '../../../../lab/own-cluster/resources.ts';
-import { assignmentOf } from '../../../../lab/own-cluster/patch/setting-edits.ts';
+import { assignmentOf } from '../../../../lab/own-cluster/patch/change.ts';
 import { edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { clusterOf, plannedTwin } from '../../provisioners/twin/planned-twin.ts';

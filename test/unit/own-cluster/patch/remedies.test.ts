@@ -3,7 +3,7 @@ import { audit } from '../../../../lab/own-cluster/audit/audit.ts';
 import { correctionCommands } from '../../../../lab/own-cluster/patch/corrections/commands.ts';
 import { wakeClients } from '../../../../lab/own-cluster/patch/portblock.ts';
 import { remediesOf } from '../../../../lab/own-cluster/patch/remedies.ts';
-import { assignmentOf } from '../../../../lab/own-cluster/patch/setting-edits.ts';
+import { assignmentOf } from '../../../../lab/own-cluster/patch/change.ts';
 import { edited, filesOf, waitingForLease, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { clusterOf, plannedTwin } from '../../provisioners/twin/planned-twin.ts';

@@ -46,8 +46,8 @@ describe('the clusters of npm run test:twins', function () {
   const tools = storedTools(this, 'twin-agents');
 
   async function coveredBy(name: string): Promise<string[]> {
-    const { cluster, options, settings, file } = await plannedTwin(tools, filesOf(name));
-    const design = designOf(cluster, options, () => undefined);
+    const { cluster, options, file } = await plannedTwin(tools, filesOf(name));
+    const design = designOf(cluster, options, {}, () => undefined);
     const { configuration, manager, networks } = design;
     const withoutOcfAgent = resourcesOf(configuration).filter(({ agent }) => !agent.startsWith('ocf:'));
     return [
@@ -59,7 +59,7 @@ describe('the clusters of npm run test:twins', function () {
       ...resourcesOf(configuration, 'target', 'lun').map(
         (each) => `${each.type} ${implementationOf(configuration, each)}`,
       ),
-      ...volumeGroupsOf(design, settings).map(({ resource, access }) => `${resource.type} ${access}`),
+      ...volumeGroupsOf(design).map(({ resource, access }) => `${resource.type} ${access}`),
       ...networks.all.map(({ nic }) => `interface ${nic}`),
     ];
   }

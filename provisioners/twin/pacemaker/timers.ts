@@ -1,16 +1,9 @@
-import { kindOf, managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
-import { secondsOf } from '../../lab/own-cluster/source.ts';
-import type { ClusterTimer } from '../../lab/results/cluster/twin-facts.ts';
-import type { Settings } from '../../lab/stack.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
-import type { Design } from './design.ts';
-
-/** Returns the timers after which the cluster acts by itself, so that a report can tell if a run ended first. */
-export function timersOf(design: Design, settings: Settings): ClusterTimer[] {
-  const byManager = { pacemaker: pacemakerTimers, heartbeat: heartbeatTimers, keepalived: keepalivedTimers };
-  const timers = byManager[managerOf(design.configuration) ?? 'pacemaker'](design, settings);
-  return timers.filter(({ seconds }) => seconds > 0);
-}
+import { kindOf, resourcesOf, metaOf } from '../../../lab/own-cluster/resources.ts';
+import { secondsOf, optionOf } from '../../../lab/own-cluster/source.ts';
+import type { ClusterTimer } from '../../../lab/results/cluster/twin-facts.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { groupBy } from '../../../lab/util/group-by.ts';
+import type { Layout } from '../layout.ts';
 
 const secondsIn = (settings: Settings, name: string, fallback = 0): number =>
   secondsOf(String(settings[name] ?? fallback)) || 0;
@@ -18,7 +11,7 @@ const secondsIn = (settings: Settings, name: string, fallback = 0): number =>
 /** The default of cluster-recheck-interval (pacemaker-controld(7)). */
 const recheckSeconds = 900;
 
-function pacemakerTimers({ configuration, nodes }: Design, settings: Settings): ClusterTimer[] {
+export function pacemakerTimers({ configuration, nodes }: Layout, settings: Settings): ClusterTimer[] {
   const resources = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
   /** Returns the settings that are in effect, each with the ids of the resources for which it is. */
   const inEffect = (candidatesOf: (owners: string[]) => string[]): [string, string[]][] => {
@@ -74,29 +67,12 @@ function pacemakerTimers({ configuration, nodes }: Design, settings: Settings): 
   ];
 }
 
-function heartbeatTimers(_design: Design, settings: Settings): ClusterTimer[] {
-  return [
-    {
-      setting: 'initdead',
-      seconds: secondsIn(settings, 'initdead'),
-      starts: { events: ['manager-started'] },
-      stoppedBy: ['peer-active', 'peer-dead'],
-    },
-  ];
-}
-
-function keepalivedTimers({ manager, configuration }: Design, settings: Settings): ClusterTimer[] {
-  const preemption: ClusterTimer = {
-    setting: 'preempt_delay',
-    seconds: manager.model(settings).failsBack ? secondsIn(settings, 'preempt_delay') : 0,
-    starts: { events: ['became-backup'], about: [manager.preferred.node] },
-    stoppedBy: ['became-master', 'fault-state'],
-  };
-  const checks = (configuration.keepalived?.checks ?? []).map(({ name }): ClusterTimer => ({
-    setting: `${name}.interval`,
-    seconds: secondsIn(settings, `${name}.interval`) * Number(settings[`${name}.fall`] ?? 1),
-    starts: { fault: 'service' },
-    stoppedBy: ['check-failed'],
-  }));
-  return [preemption, ...checks];
+/** Returns the failure-timeout that applies to a resource, in seconds; 0 if there is none. */
+export function failureTimeoutOf({ configuration }: Layout, id: string): number {
+  const name = 'failure-timeout';
+  const resource = resourcesOf(configuration).find((each) => each.id === id);
+  const option = resource
+    ? metaOf(configuration, resource, name)
+    : optionOf(configuration.cib?.defaults, name);
+  return secondsOf(option?.value ?? '0');
 }

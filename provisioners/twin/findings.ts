@@ -1,0 +1,59 @@
+import { askPacemakerAndCorosync } from '../../lab/own-cluster/audit/ask/answers.ts';
+import { audit } from '../../lab/own-cluster/audit/audit.ts';
+import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
+import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
+import { editedCluster } from '../../lab/own-cluster/patch/edited-cluster.ts';
+import { editsOfSettings } from '../../lab/own-cluster/patch/setting-edits.ts';
+import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
+import { uniformSettings } from '../../lab/results/as-written.ts';
+import type { KeptFinding } from '../../lab/results/cluster/twin-facts.ts';
+import type { Setting, Settings } from '../../lab/stack.ts';
+import { serverNamed, type Servers } from './servers.ts';
+
+interface Audits {
+  /** Audits the cluster with these settings, unless that is done already. */
+  run: (values: Settings) => Promise<void>;
+  /** Returns undefined until `run` has finished with the same settings. */
+  findingsWith: (values: Settings) => AuditFinding[] | undefined;
+}
+
+/** Settings that make the same edits share one audit. If the tools fail, it does without their answers. */
+export function auditsOf(cluster: OwnCluster, tools: Tools | undefined): Audits {
+  const started = new Map<string, Promise<void>>();
+  const finished = new Map<string, AuditFinding[]>();
+  const keyOf = (values: Settings): string =>
+    JSON.stringify(cluster.configurations.map((each) => editsOfSettings(each, uniformSettings(values))));
+  const auditWith = async (values: Settings): Promise<void> => {
+    const edited = editedCluster(cluster, uniformSettings(values));
+    const asked = tools ? edited.configurations.map((each) => askPacemakerAndCorosync(each, tools)) : [];
+    finished.set(keyOf(values), audit(edited, await Promise.all(asked).catch(() => [])));
+  };
+  return {
+    run: (values) => started.getOrInsertComputed(keyOf(values), () => auditWith(values)),
+    findingsWith: (values) => finished.get(keyOf(values)),
+  };
+}
+
+const aboutServers = ['no-fencing', 'fence-delay-eats-timeout', 'no-takeover'];
+
+/** Returns the findings that a run of the twin can confirm, as its record keeps them. */
+export function keptFindings(
+  findings: readonly AuditFinding[],
+  servers: Servers,
+  settings: readonly Setting[],
+): KeptFinding[] {
+  const exists = (assignment: string): boolean =>
+    settings.some(({ name }) => assignment.startsWith(`${name}=`));
+  const machineName = (name: string): string => serverNamed(servers, name)?.node ?? name;
+  return findings
+    .filter(({ isNotReproducedByTwin }) => isNotReproducedByTwin !== true)
+    .map(({ id, file, line, message, remedy, about, set }) => ({
+      id,
+      file,
+      line,
+      message,
+      remedy,
+      ...(about && { about: aboutServers.includes(id) ? about.map(machineName) : about }),
+      ...(set?.every(exists) && { set }),
+    }));
+}
