@@ -4,7 +4,7 @@ import { statementsOf, wordPattern, type Option, type Source } from '../../lab/o
 import type { SettingLine, Statement } from '../../lab/results/cluster/twin-facts.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { memoised } from '../../lab/util/memoised.ts';
-import { tunablesOf } from '../../lab/own-cluster/patch/tunables.ts';
+import { tunablesOf } from '../../lab/own-cluster/patch/edits/tunables.ts';
 
 /** Returns the last line in the user's files that sets each setting. */
 export function settingLines(configuration: Configuration): Record<string, SettingLine> {

@@ -18,25 +18,29 @@ import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { versionsOf, versionOf } from '../../lab/own-cluster/versions.ts';
 import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/data/keeps-data.ts';
 import { clusterFileSystems } from '../../lab/own-cluster/audit/storage.ts';
-import { withAddressAndExport } from './address-and-export.ts';
-import type { Client } from './client.ts';
+import { withAddressAndExport } from './layout/address-and-export.ts';
+import type { Client } from './basics/client.ts';
 import { heartbeatManager } from './heartbeat/manager.ts';
-import { NoTwinError, type Input } from './input.ts';
+import { NoTwinError, type Input } from './basics/input.ts';
 import { keepalivedManager } from './keepalived/manager.ts';
-import { layoutOf, layoutFor, type Layout } from './layout.ts';
-import { topologyOf, clientsOf } from './machines.ts';
-import type { ManagerDesign, TwinManager } from './manager.ts';
+import { layoutOf, layoutFor, type Layout } from './layout/layout.ts';
+import { topologyOf, clientsOf } from './machines/machines.ts';
+import type { ManagerDesign, TwinManager } from './layout/manager-design.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
-import { ensureStorageIsKnown, ensureStorageScriptsRun, withoutUnusedDrbd } from './storage-scripts.ts';
-import { systems, type System } from './system.ts';
-import { reportUnusedOptions } from './unused-options.ts';
-import { keepsNoData } from './helpers.ts';
+import {
+  ensureStorageIsKnown,
+  ensureStorageScriptsRun,
+  withoutUnusedDrbd,
+} from './layout/storage-scripts.ts';
+import { systems, type System } from './basics/system.ts';
+import { reportUnusedOptions } from './layout/unused-options.ts';
+import { keepsNoData } from './layout/helpers.ts';
 import { recordClientSetup, standInClientSetup, connectionClientSetup } from './services/request-clients.ts';
 import type { ClientSetup } from './services/service.ts';
 import { twinServices } from './services/twin-services.ts';
-import { always } from './occasions.ts';
-import { editedCluster } from '../../lab/own-cluster/patch/edited-cluster.ts';
-import { changedSettingsOf } from '../../lab/own-cluster/patch/setting-edits.ts';
+import { always } from './basics/occasions.ts';
+import { editedCluster } from '../../lab/own-cluster/patch/edits/edited-cluster.ts';
+import { changedSettingsOf } from '../../lab/own-cluster/patch/edits/setting-edits.ts';
 import type { Settings } from '../../lab/stack.ts';
 
 /** The parts of a twin that follow from the user's files. */

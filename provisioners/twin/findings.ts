@@ -2,13 +2,13 @@ import { askPacemakerAndCorosync } from '../../lab/own-cluster/audit/ask/answers
 import { audit } from '../../lab/own-cluster/audit/audit.ts';
 import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
-import { editedCluster } from '../../lab/own-cluster/patch/edited-cluster.ts';
-import { editsOfSettings } from '../../lab/own-cluster/patch/setting-edits.ts';
+import { editedCluster } from '../../lab/own-cluster/patch/edits/edited-cluster.ts';
+import { editsOfSettings } from '../../lab/own-cluster/patch/edits/setting-edits.ts';
 import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import { uniformSettings } from '../../lab/results/as-written.ts';
 import type { KeptFinding } from '../../lab/results/cluster/twin-facts.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
-import { serverNamed, type Servers } from './servers.ts';
+import { serverNamed, type Servers } from './layout/servers.ts';
 
 interface Audits {
   /** Audits the cluster with these settings, unless that is done already. */

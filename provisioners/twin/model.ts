@@ -11,17 +11,17 @@ import { addressPart, mountPart, portPart } from '../model/parts.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
 import type { Design, TestedService } from './design.ts';
 import { withSlowBoot } from './fencing/slow-boot.ts';
-import { mountPointsOf, type Layout } from './layout.ts';
-import type { ManagerDesign } from './manager.ts';
-import { serverNamed } from './servers.ts';
-import { storageHelper } from './shared-disks.ts';
-import { backingDisk, minorsOf, drbdResourcesFor, imageOf, type Storage } from './storage.ts';
+import { mountPointsOf, type Layout } from './layout/layout.ts';
+import type { ManagerDesign } from './layout/manager-design.ts';
+import { serverNamed } from './layout/servers.ts';
+import { storageHelper } from './storage/shared-disks.ts';
+import { backingDisk, minorsOf, drbdResourcesFor, imageOf, type Storage } from './layout/storage.ts';
 import { posix } from 'node:path';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { replicaReader } from '../model/replicas.ts';
 import type { Records } from './services/service.ts';
 import { drbdDefaultResyncMib } from '../../lab/software/drbd/timers.ts';
-import { programOf } from './services/known-service.ts';
+import { programOf } from './basics/known-service.ts';
 
 export function modelOf(design: Design, settings: Settings): ClusterModel {
   const { manager, storage } = design;

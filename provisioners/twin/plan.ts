@@ -6,16 +6,16 @@ import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { listensCommand } from '../model/parts.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { file, wait } from '../parts/guest/steps.ts';
-import { correctionSteps, correctsAgents } from './corrections.ts';
+import { correctionSteps, correctsAgents } from './machines/corrections.ts';
 import type { Design } from './design.ts';
-import { mountPointsOf } from './layout.ts';
-import { machinesSection } from './machines.ts';
-import { clusterLog } from './manager.ts';
-import { ownScriptSteps } from './own-scripts.ts';
-import { prepareScriptFolders } from './script-folders.ts';
+import { mountPointsOf } from './layout/layout.ts';
+import { machinesSection } from './machines/machines.ts';
+import { clusterLog } from './layout/manager-design.ts';
+import { ownScriptSteps } from './machines/own-scripts.ts';
+import { prepareScriptFolders } from './services/script-folders.ts';
 import { ensureTargetsServe } from './services/iscsi-targets.ts';
-import { storageSection } from './storage-steps.ts';
-import { minorsOf, drbdResourcesFor } from './storage.ts';
+import { storageSection } from './storage/steps.ts';
+import { minorsOf, drbdResourcesFor } from './layout/storage.ts';
 import { twinServices } from './services/twin-services.ts';
 
 export function sectionsOf(design: Design, settings: Settings, secrets: Secrets): PlanSection[] {

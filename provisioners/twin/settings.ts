@@ -1,15 +1,15 @@
 import { z } from 'zod';
 import { withDefault } from '../../lab/own-cluster/formats/tunable.ts';
-import { managerTunablesOf, tunablesOf } from '../../lab/own-cluster/patch/tunables.ts';
+import { managerTunablesOf, tunablesOf } from '../../lab/own-cluster/patch/edits/tunables.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { placeText, type Option } from '../../lab/own-cluster/source.ts';
 import { asWrittenText, uniformSettings } from '../../lab/results/as-written.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { distinctBy } from '../../lab/util/distinct-by.ts';
 import { sizeSetting, writeIntervalSetting } from '../parts/cluster/cluster-settings.ts';
-import { agentsSetting, correctionsSetting } from './corrections.ts';
+import { agentsSetting, correctionsSetting } from './machines/corrections.ts';
 import type { Design } from './design.ts';
-import { usualDiskMib } from './storage.ts';
+import { usualDiskMib } from './layout/storage.ts';
 
 /** Returns the settings of a twin: those of the user's files, and its own. */
 export function settingsOf(design: Design): Setting[] {

@@ -11,11 +11,11 @@ import { versionsOf } from '../parts/guest/system.ts';
 import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
-import { quotableScripts } from './own-scripts.ts';
+import { quotableScripts } from './machines/own-scripts.ts';
 import { citableLines, settingLines } from './cited-lines.ts';
 import { auditsOf, keptFindings } from './findings.ts';
 import { assignmentsOf, settingsOf } from './settings.ts';
-import { valuesOf } from '../../lab/own-cluster/patch/tunables.ts';
+import { valuesOf } from '../../lab/own-cluster/patch/edits/tunables.ts';
 import { uniformSettings } from '../../lab/results/as-written.ts';
 
 /** The packages whose versions are saved with each run. Every twin has all of them installed. */

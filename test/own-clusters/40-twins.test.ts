@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { execa } from 'execa';
 import type { Plan } from '../../lab/stack/plans/plan.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { systems } from '../../provisioners/twin/system.ts';
+import { systems } from '../../provisioners/twin/basics/system.ts';
 import { lab, processesLeft, workFolder } from '../e2e/rig.ts';
 import { example, folderWith } from './files.ts';
 import { problemsOf } from './typed.ts';

@@ -11,11 +11,6 @@ const knownInTypeCycles = [
   'lab/cli/commands/nightly.ts',
   'lab/cli/nights/night-list.ts',
   'lab/cli/nights/night-request.ts',
-  'provisioners/twin/helpers.ts',
-  'provisioners/twin/layout.ts',
-  'provisioners/twin/networks.ts',
-  'provisioners/twin/own-scripts.ts',
-  'provisioners/twin/services/service-type.ts',
 ];
 
 function graphOfSources({ withTypes }: { withTypes: boolean }): ImportGraph {

@@ -112,17 +112,21 @@ export const mayImport: Readonly<Record<string, string>> = {
 
 /**
  * The layers within a folder, the lowest first. A layer imports only from itself and from lower ones. The
- * files of the folder that are in none of them are below all.
+ * files of the folder that are in none of them are at the place of `*`, or else below all.
  */
 const layers: Readonly<Record<string, string>> = {
   'lab/own-cluster': 'tools shell formats input read audit patch',
+  'lab/own-cluster/patch': 'edits *',
+  'provisioners/twin': 'basics layout machines storage fencing services heartbeat keepalived pacemaker *',
 };
 
 function pointsUpward(file: string, imported: string): boolean {
   return Object.entries(layers).some(([folder, names]) => {
+    const order = names.split(' ');
     const rankOf = (path: string): number =>
-      names.split(' ').findIndex((name) => path.startsWith(`${folder}/${name}/`));
-    return file.startsWith(`${folder}/`) && rankOf(imported) > rankOf(file);
+      order.indexOf(order.find((name) => path.startsWith(`${folder}/${name}/`)) ?? '*');
+    const isWithin = [file, imported].every((path) => path.startsWith(`${folder}/`));
+    return isWithin && rankOf(imported) > rankOf(file);
   });
 }
 

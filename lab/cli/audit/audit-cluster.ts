@@ -1,4 +1,4 @@
-import { NoTwinError } from '../../../provisioners/twin/input.ts';
+import { NoTwinError } from '../../../provisioners/twin/basics/input.ts';
 import { withAccepted } from '../../own-cluster/audit/accept.ts';
 import type { Answers } from '../../own-cluster/audit/ask/answers.ts';
 import { audit } from '../../own-cluster/audit/audit.ts';

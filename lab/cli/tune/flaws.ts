@@ -1,4 +1,4 @@
-import { correctsAgents } from '../../../provisioners/twin/corrections.ts';
+import { correctsAgents } from '../../../provisioners/twin/machines/corrections.ts';
 import type { Change } from '../../campaigns/tune/subject.ts';
 import type { AuditFinding } from '../../own-cluster/audit/finding.ts';
 import { packagedBugs } from '../../own-cluster/packaged-bugs.ts';

@@ -3,13 +3,13 @@ import { posix } from 'node:path';
 import type { OwnCluster } from '../cluster.ts';
 import { sourcesOf } from '../source.ts';
 import { clientSettings } from './commands/commands.ts';
-import { bytesOf } from './draft.ts';
+import { bytesOf } from './edits/draft.ts';
 import { editFiles, type Drafts } from './edit-files.ts';
 import { CannotEdit, isCibEdit, type Edit } from '../formats/edit.ts';
 import { differFor, type Differ } from './file-diffs.ts';
 import type { Step } from './plan-changes.ts';
 import type { UserFiles } from './user-files.ts';
-import { editedXml } from './edited-cib.ts';
+import { editedXml } from './edits/edited-cib.ts';
 
 export interface Outcome {
   diff: string;

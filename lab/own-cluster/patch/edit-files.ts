@@ -2,14 +2,14 @@
 import { isTaskFile } from '../input/ansible.ts';
 import type { Configuration } from '../cluster.ts';
 import { sourcesOf, type Source } from '../source.ts';
-import { draftOf, textOf, textOfSource, withSplices, type Draft } from './draft.ts';
+import { draftOf, textOf, textOfSource, withSplices, type Draft } from './edits/draft.ts';
 import { CannotEdit, isCibEdit, type CibEdit, type Edit } from '../formats/edit.ts';
 import { editCibXml } from '../formats/cib/edit.ts';
 import { editCrmsh } from '../formats/crmsh/edit.ts';
 import { addPcsCommands, editPcsCommand, pcsCalls } from '../formats/pcs/edit.ts';
 import { hasOldPcs } from './commands/pacemaker.ts';
 import { fileBehind, type UserFiles } from './user-files.ts';
-import { targetOf, type Editor } from './edit-targets.ts';
+import { targetOf, type Editor } from './edits/edit-targets.ts';
 
 /** The files that have been edited so far, by name. */
 export type Drafts = Map<string, Draft>;

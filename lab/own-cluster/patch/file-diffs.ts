@@ -5,7 +5,7 @@ import { maskFor } from '../input/file-secrets.ts';
 import { decodeText } from '../../util/input/decode-text.ts';
 import { secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
 import { commentedLines } from './comments.ts';
-import { draftOf, textOf, wholeLines, type Draft } from './draft.ts';
+import { draftOf, textOf, wholeLines, type Draft } from './edits/draft.ts';
 import { CannotEdit } from '../formats/edit.ts';
 import { unifiedDiff } from './unified-diff.ts';
 import { fileBehind, type UserFiles } from './user-files.ts';

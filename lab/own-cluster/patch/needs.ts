@@ -15,7 +15,7 @@ import {
   portblockCopyCommands,
   whyPortblockCopy,
 } from '../../software/pacemaker/portblock.ts';
-import { withEdits } from './edited-cluster.ts';
+import { withEdits } from './edits/edited-cluster.ts';
 
 export function needsOf(
   configuration: Configuration,

@@ -5,8 +5,8 @@ import { assignmentOf, type FileChange, type Recipe } from './change.ts';
 import { dopdEdits } from './dopd.ts';
 import type { Edit } from '../formats/edit.ts';
 import { portblockEdits } from './portblock.ts';
-import { editsOfSettings } from './setting-edits.ts';
-import { tunablesOf } from './tunables.ts';
+import { editsOfSettings } from './edits/setting-edits.ts';
+import { tunablesOf } from './edits/tunables.ts';
 import type { SettingValue } from '../../stack/plans/plan.ts';
 import { UsageError } from '../../util/errors.ts';
 

@@ -9,7 +9,7 @@ import { addressLastEdits } from './address-last.ts';
 import { assignmentOf, type FileChange } from './change.ts';
 import { dopdEdits } from './dopd.ts';
 import { wakeClients } from './portblock.ts';
-import { tunablesOf } from './tunables.ts';
+import { tunablesOf } from './edits/tunables.ts';
 
 interface Case {
   finding: AuditFinding;

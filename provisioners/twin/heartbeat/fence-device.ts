@@ -8,10 +8,10 @@ import { file } from '../../parts/guest/steps.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { behaviourOf, behaviourPath, commonBehaviour } from '../fencing/power-switch.ts';
 import { slowBootSteps } from '../fencing/slow-boot.ts';
-import type { Layout } from '../layout.ts';
-import type { Server } from '../servers.ts';
+import type { Layout } from '../layout/layout.ts';
+import type { Server } from '../layout/servers.ts';
 import { bootSetting, powerSwitchSettings } from '../fencing/settings.ts';
-import { valuesOf } from '../../../lab/own-cluster/patch/tunables.ts';
+import { valuesOf } from '../../../lab/own-cluster/patch/edits/tunables.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
 

@@ -9,11 +9,11 @@ import {
 import { serialPort } from '../../parts/heartbeat/heartbeat-media.ts';
 import { standInFor } from '../fencing/power-switch.ts';
 import { fenceReliances } from '../fencing/reliances.ts';
-import type { Weight } from '../input.ts';
-import type { Layout } from '../layout.ts';
-import type { Server } from '../servers.ts';
+import type { Weight } from '../basics/input.ts';
+import type { Layout } from '../layout/layout.ts';
+import type { Server } from '../layout/servers.ts';
 import { fenceDeviceOf } from './fence-device.ts';
-import { always } from '../occasions.ts';
+import { always } from '../basics/occasions.ts';
 import { readHaCf } from '../../../lab/own-cluster/formats/heartbeat/read.ts';
 import { failsBack } from '../../../lab/own-cluster/formats/heartbeat/options.ts';
 import { editsOfKind } from '../../../lab/own-cluster/formats/edit.ts';

@@ -14,16 +14,17 @@ import {
   startHeartbeatStep,
 } from '../../parts/heartbeat/heartbeat-steps.ts';
 import { dopdSteps } from '../../parts/heartbeat/safeguards.ts';
-import { correctsAgents } from '../corrections.ts';
-import { NoTwinError } from '../input.ts';
-import type { Layout } from '../layout.ts';
-import { unitOf, reportIfReplaced, runsUnchanged } from '../own-scripts.ts';
-import { heartbeatScripts } from '../real-agents.ts';
+import { correctsAgents } from '../machines/corrections.ts';
+import { NoTwinError } from '../basics/input.ts';
+import type { Layout } from '../layout/layout.ts';
+import { unitOf, reportIfReplaced } from '../machines/own-scripts.ts';
+import { heartbeatScripts } from '../basics/real-agents.ts';
 import { fencingSteps } from './fence-device.ts';
 import { haCfOf } from './ha-cf.ts';
 import { scriptErrorsStep } from './script-errors.ts';
-import { programOf } from '../services/known-service.ts';
+import { programOf } from '../basics/known-service.ts';
 import { nfsResourceScript } from '../../../lab/software/nfs/resource-script.ts';
+import { runsUnchanged } from '../layout/provided-scripts.ts';
 
 const program = (name: string, values?: Record<string, string>): string =>
   guestProgram(new URL(name, import.meta.url), values);

@@ -3,14 +3,15 @@ import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import type { Keepalived } from '../../../lab/own-cluster/model/keepalived.ts';
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { optionOf, statementsOf, type Option, type Place } from '../../../lab/own-cluster/source.ts';
-import { keepsNoData } from '../helpers.ts';
-import type { Layout } from '../layout.ts';
-import { runsUnchanged, unitOf } from '../own-scripts.ts';
-import type { Server } from '../servers.ts';
+import { keepsNoData } from '../layout/helpers.ts';
+import type { Layout } from '../layout/layout.ts';
+import { unitOf } from '../machines/own-scripts.ts';
+import type { Server } from '../layout/servers.ts';
 import { probesIn, type Probe } from './probes.ts';
-import { programOf } from '../services/known-service.ts';
+import { programOf } from '../basics/known-service.ts';
 import { defectOf } from '../../../lab/own-cluster/audit/vrrp/check-commands.ts';
 import { installedIn, type Installed } from '../../../lab/own-cluster/audit/vrrp/release.ts';
+import { runsUnchanged } from '../layout/provided-scripts.ts';
 
 /** A line of keepalived.conf whose check would always fail in the twin, and so change the priorities. */
 export interface ReplacedCheck {

@@ -4,7 +4,7 @@ import { isOff, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import { defaultMissedAdverts, survivedPauseMs } from '../../../lab/software/keepalived/timers.ts';
 import { wakingMs } from '../../../lab/software/pause-limit.ts';
 import type { PauseLimit, Settings } from '../../../lab/stack.ts';
-import type { Layout } from '../layout.ts';
+import type { Layout } from '../layout/layout.ts';
 
 /** Each vrrp_instance has its own timers. */
 export function timersOfInstance({ keepalived }: Configuration, instance: Instance): Settings {

@@ -5,14 +5,14 @@ import { weightedChecks } from '../../../lab/own-cluster/model/keepalived.ts';
 import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { secretStandIn } from '../../../lab/util/text/secrets.ts';
 import { file, run } from '../../parts/guest/steps.ts';
-import { NoTwinError, plainWord } from '../input.ts';
-import { mountPointsOf, type Layout } from '../layout.ts';
-import { vrrpOwner } from '../network-hints.ts';
-import { unitOf, reportIfReplaced } from '../own-scripts.ts';
-import type { Server } from '../servers.ts';
+import { NoTwinError, plainWord } from '../basics/input.ts';
+import { mountPointsOf, type Layout } from '../layout/layout.ts';
+import { vrrpOwner } from '../layout/network-hints.ts';
+import { unitOf, reportIfReplaced } from '../machines/own-scripts.ts';
+import type { Server } from '../layout/servers.ts';
 import { replacedChecks, type ReplacedCheck } from './checks.ts';
 import { withErrorLog } from './script-log.ts';
-import { always } from '../occasions.ts';
+import { always } from '../basics/occasions.ts';
 
 /** How much lower the second server's priority is set if the user gave only one keepalived.conf. */
 const priorityGap = 10;

@@ -7,18 +7,19 @@ import type { Reliance } from '../../../lab/results/cluster/twin-facts.ts';
 import { setAgent } from '../../../lab/own-cluster/model/cib.ts';
 import { kdumpSeconds, standInFor } from '../fencing/power-switch.ts';
 import { fenceReliances } from '../fencing/reliances.ts';
-import { NoTwinError } from '../input.ts';
-import type { Layout } from '../layout.ts';
-import { runsUnchanged, unitOf } from '../own-scripts.ts';
-import { iscsiImplementations, ocfAgents, sbdAgents, watchdogAgent } from '../real-agents.ts';
+import { NoTwinError } from '../basics/input.ts';
+import type { Layout } from '../layout/layout.ts';
+import { unitOf } from '../machines/own-scripts.ts';
+import { iscsiImplementations, ocfAgents, sbdAgents, watchdogAgent } from '../basics/real-agents.ts';
 import { dataFolderOf, postgresPrograms } from '../services/database-servers.ts';
-import { implementationOf } from '../services/iscsi-implementation.ts';
-import { sbdDisks } from '../shared-disks.ts';
+import { implementationOf } from '../layout/iscsi-implementation.ts';
+import { sbdDisks } from '../storage/shared-disks.ts';
 import { powerSwitchParams, targetsOf } from './fence-devices.ts';
-import { pairsOf, removePairs, setPairs } from './pairs.ts';
-import { programOf } from '../services/known-service.ts';
-import { onActionOf, onTakeover } from '../occasions.ts';
+import { pairsOf, removePairs, setPairs } from '../basics/cib-pairs.ts';
+import { programOf } from '../basics/known-service.ts';
+import { onActionOf, onTakeover } from '../basics/occasions.ts';
 import { portblockAgent } from '../../../lab/software/pacemaker/portblock.ts';
+import { runsUnchanged } from '../layout/provided-scripts.ts';
 
 /** Parameters of DRBD's agent that the twin removes, because they refer to the user's system. */
 const siteSpecificDrbdParams = /^(?:drbdconf|require_drbd_module_version\w*)$/;

@@ -13,15 +13,15 @@ import {
 import { versionOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { follows, locationRule } from '../../parts/pacemaker/pacemaker-cib.ts';
-import { NoTwinError } from '../input.ts';
-import type { Layout } from '../layout.ts';
-import { serverNamed, type Server } from '../servers.ts';
-import { drbdNames, minorsOf } from '../storage.ts';
+import { NoTwinError } from '../basics/input.ts';
+import type { Layout } from '../layout/layout.ts';
+import { serverNamed, type Server } from '../layout/servers.ts';
+import { drbdNames, minorsOf } from '../layout/storage.ts';
 import { adaptAgent } from './agents.ts';
 import { nodeIdOf } from './corosync.ts';
 import { fences, powerSwitchParams } from './fence-devices.ts';
-import { removePairs, setPairs } from './pairs.ts';
-import { always } from '../occasions.ts';
+import { removePairs, setPairs } from '../basics/cib-pairs.ts';
+import { always } from '../basics/occasions.ts';
 
 /**
  * The constraint that makes the service start on the preferred server. It is deleted once the service runs.

@@ -12,14 +12,14 @@ import { versionOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
-import type { Layout } from '../layout.ts';
+import type { Layout } from '../layout/layout.ts';
 import { quorumByPcs } from './quorum-by-pcs.ts';
-import { entryName, type Server } from '../servers.ts';
+import { entryName, type Server } from '../layout/servers.ts';
 import { defaultTokenMs } from '../../../lab/software/corosync/timers.ts';
 import { editCorosync } from '../../../lab/own-cluster/formats/corosync/edit.ts';
 import { totemTimers } from '../../../lab/own-cluster/formats/corosync/options.ts';
 import { spliced } from '../../../lab/own-cluster/formats/splice.ts';
-import { valuesOf } from '../../../lab/own-cluster/patch/tunables.ts';
+import { valuesOf } from '../../../lab/own-cluster/patch/edits/tunables.ts';
 
 /** Returns why Corosync 3 cannot use the user's file in a twin; undefined if it can. */
 function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: Layout): Line | undefined {

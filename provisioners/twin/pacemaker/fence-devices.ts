@@ -12,10 +12,10 @@ import {
   powerSwitchDelays,
   succeedsOnDeadServer,
 } from '../fencing/power-switch.ts';
-import { resolved } from '../hosts-file.ts';
-import { isWithin } from '../ipv4.ts';
-import type { Layout } from '../layout.ts';
-import { serverNamed, type Server } from '../servers.ts';
+import { resolved } from '../basics/hosts-file.ts';
+import { isWithin } from '../basics/ipv4.ts';
+import type { Layout } from '../layout/layout.ts';
+import { serverNamed, type Server } from '../layout/servers.ts';
 import { fenceBehaviourLine } from '../../../lab/machines/fabric/fencing.ts';
 import {
   delaySecondsFor,

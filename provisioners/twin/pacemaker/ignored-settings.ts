@@ -1,11 +1,11 @@
 import type { Cib } from '../../../lab/own-cluster/model/cib.ts';
 import { attribute, childrenOf, descendantsOf, type Element } from '../../../lab/util/xml/element.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import type { Layout } from '../layout.ts';
-import type { Server } from '../servers.ts';
+import type { Layout } from '../layout/layout.ts';
+import type { Server } from '../layout/servers.ts';
 import { cibOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
-import { pairsOf } from './pairs.ts';
+import { pairsOf } from '../basics/cib-pairs.ts';
 import { editsOfKind, type AttributeEdit, type DefaultEdit } from '../../../lab/own-cluster/formats/edit.ts';
 
 /**

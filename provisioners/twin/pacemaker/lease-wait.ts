@@ -5,7 +5,7 @@ import type { Ending } from '../../../lab/results/phases.ts';
 import type { Budget, PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import type { Layout } from '../layout.ts';
+import type { Layout } from '../layout/layout.ts';
 import { fences } from './fence-devices.ts';
 import { operationName } from '../../../lab/own-cluster/formats/cib/options.ts';
 

@@ -1,6 +1,6 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { file, run } from '../../parts/guest/steps.ts';
-import type { Layout } from '../layout.ts';
+import type { Layout } from '../layout/layout.ts';
 
 const cibFile = '/root/lab-cib.xml';
 

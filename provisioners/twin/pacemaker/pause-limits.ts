@@ -1,7 +1,7 @@
 import { resourcesOf, kindOf } from '../../../lab/own-cluster/resources.ts';
 import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { PauseLimit, Settings } from '../../../lab/stack.ts';
-import type { Layout } from '../layout.ts';
+import type { Layout } from '../layout/layout.ts';
 import { operationName } from '../../../lab/own-cluster/formats/cib/options.ts';
 
 /** The time that a monitor may need for its own work. */

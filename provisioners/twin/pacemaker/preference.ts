@@ -1,8 +1,8 @@
 import { membersOf, locationsOf, metaOf } from '../../../lab/own-cluster/resources.ts';
 import { attribute, childrenOf } from '../../../lab/util/xml/element.ts';
 import { sum } from '../../../lab/results/figures.ts';
-import type { Layout } from '../layout.ts';
-import { serverNamed } from '../servers.ts';
+import type { Layout } from '../layout/layout.ts';
+import { serverNamed } from '../layout/servers.ts';
 
 const infinity = 1_000_000;
 const scoreOf = (text: string): number => Number(text.replace(/inf(?:inity)?/i, String(infinity))) || 0;

@@ -6,10 +6,10 @@ import type { Settings } from '../../../lab/stack.ts';
 import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { file, run } from '../../parts/guest/steps.ts';
-import { plainWord } from '../input.ts';
-import type { Layout } from '../layout.ts';
-import { sbdDisks, storageHelper } from '../shared-disks.ts';
-import { valuesOf } from '../../../lab/own-cluster/patch/tunables.ts';
+import { plainWord } from '../basics/input.ts';
+import type { Layout } from '../layout/layout.ts';
+import { sbdDisks, storageHelper } from '../storage/shared-disks.ts';
+import { valuesOf } from '../../../lab/own-cluster/patch/edits/tunables.ts';
 
 /** The variables that the twin takes from the user's file, with the defaults of Debian. */
 const copiedVariables = { SBD_PACEMAKER: 'yes', SBD_STARTMODE: 'always', SBD_DELAY_START: 'no' };

@@ -3,7 +3,7 @@ import { secondsOf, optionOf } from '../../../lab/own-cluster/source.ts';
 import type { ClusterTimer } from '../../../lab/results/cluster/twin-facts.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { groupBy } from '../../../lab/util/group-by.ts';
-import type { Layout } from '../layout.ts';
+import type { Layout } from '../layout/layout.ts';
 
 const secondsIn = (settings: Settings, name: string, fallback = 0): number =>
   secondsOf(String(settings[name] ?? fallback)) || 0;

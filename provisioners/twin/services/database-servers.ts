@@ -2,10 +2,10 @@ import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { isBelow, kindOf, movingWith, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../../lab/own-cluster/source.ts';
 import { file, run } from '../../parts/guest/steps.ts';
-import { NoTwinError, plainWord } from '../input.ts';
-import type { Layout } from '../layout.ts';
+import { NoTwinError, plainWord } from '../basics/input.ts';
+import type { Layout } from '../layout/layout.ts';
 import type { Preparation } from './service.ts';
-import { always, onActionOf } from '../occasions.ts';
+import { always, onActionOf } from '../basics/occasions.ts';
 
 export function postgresPrograms({ system }: Layout): string {
   return `/usr/lib/postgresql/${system.databases.postgresql}/bin`;

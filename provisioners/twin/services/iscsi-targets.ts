@@ -1,9 +1,9 @@
 import { packagedBugs, type PackagedBug } from '../../../lab/own-cluster/packaged-bugs.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { iscsiPort } from '../../parts/iscsi/iscsi-initiator.ts';
-import { NoTwinError } from '../input.ts';
-import type { Layout } from '../layout.ts';
-import { implementationOf } from './iscsi-implementation.ts';
+import { NoTwinError } from '../basics/input.ts';
+import type { Layout } from '../layout/layout.ts';
+import { implementationOf } from '../layout/iscsi-implementation.ts';
 import { valueOf } from '../../../lab/own-cluster/source.ts';
 
 /**

@@ -2,7 +2,7 @@ import { dirname } from 'node:path/posix';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { firstLineOf } from '../../../lab/own-cluster/source.ts';
 import { file, run } from '../../parts/guest/steps.ts';
-import { NoTwinError, type Input } from '../input.ts';
+import { NoTwinError, type Input } from '../basics/input.ts';
 import { clientsCanUse, printEach, type Preparation, type ClientSetup } from './service.ts';
 import {
   awaitDisk,
@@ -14,11 +14,11 @@ import {
   iscsiPort,
   loginCommand,
 } from '../../parts/iscsi/iscsi-initiator.ts';
-import type { Layout } from '../layout.ts';
-import type { Client } from '../client.ts';
-import { lunsOf, tgtFiles } from './iscsi-luns.ts';
-import { implementationOf } from './iscsi-implementation.ts';
-import { onTakeover } from '../occasions.ts';
+import type { Layout } from '../layout/layout.ts';
+import type { Client } from '../basics/client.ts';
+import { lunsOf, tgtFiles } from '../layout/iscsi-luns.ts';
+import { implementationOf } from '../layout/iscsi-implementation.ts';
+import { onTakeover } from '../basics/occasions.ts';
 
 /** The size of the region of the shared LUN that each client uses. */
 const partMib = 16;

@@ -1,5 +1,5 @@
-import { NoTwinError } from '../input.ts';
-import { mountPointsOf, type Layout } from '../layout.ts';
+import { NoTwinError } from '../basics/input.ts';
+import { mountPointsOf, type Layout } from '../layout/layout.ts';
 
 /**
  * Returns the mount point below which a service stores the clients' records.

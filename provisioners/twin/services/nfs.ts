@@ -13,11 +13,11 @@ import { graceWatch } from '../../../lab/software/nfs/log.ts';
 import { mountOptionProblems } from '../../parts/nfs/nfs-options.ts';
 import { mountOptionsSetting } from '../../parts/nfs/nfs-settings.ts';
 import { nfsClients } from '../../parts/nfs/service.ts';
-import { resolved } from '../hosts-file.ts';
-import { NoTwinError } from '../input.ts';
-import { commonPrefix, prefixOfMask, takeAddress } from '../ipv4.ts';
-import type { Layout } from '../layout.ts';
-import type { Client } from '../client.ts';
+import { resolved } from '../basics/hosts-file.ts';
+import { NoTwinError } from '../basics/input.ts';
+import { commonPrefix, prefixOfMask, takeAddress } from '../basics/ipv4.ts';
+import type { Layout } from '../layout/layout.ts';
+import type { Client } from '../basics/client.ts';
 import {
   clientsCanUse,
   printEach,
@@ -26,7 +26,7 @@ import {
   type ClientSetup,
   type Preparation,
 } from './service.ts';
-import { onTakeover } from '../occasions.ts';
+import { onTakeover } from '../basics/occasions.ts';
 
 const directory = `/mnt/${recordsFolder}`;
 

@@ -5,16 +5,16 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import { wholeSeconds } from '../../../lab/stack/setting-values.ts';
 import { wait, file, run } from '../../parts/guest/steps.ts';
 import { clientsWithTimeout, webClients } from '../../parts/web/web-clients.ts';
-import { mountPointsOf, type Layout } from '../layout.ts';
-import type { Client } from '../client.ts';
+import { mountPointsOf, type Layout } from '../layout/layout.ts';
+import type { Client } from '../basics/client.ts';
 import { databasePort, dataFolderOf, postgresPrograms } from './database-servers.ts';
 import { clientsCanUse, printEach, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
 import { posix } from 'node:path';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
-import { testDaemonUnit } from '../own-scripts.ts';
+import { testDaemonUnit } from '../machines/own-scripts.ts';
 import { firstMountPoint } from './mount-point.ts';
-import { always } from '../occasions.ts';
+import { always } from '../basics/occasions.ts';
 
 const timeout = 'client.timeout';
 

@@ -6,11 +6,11 @@ import type { Clients } from '../../model/cluster-model.ts';
 import { printEncoded } from '../../model/replicas.ts';
 import { oneOf, wholeSeconds } from '../../../lab/stack/setting-values.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
-import type { Layout } from '../layout.ts';
-import type { Client } from '../client.ts';
+import type { Layout } from '../layout/layout.ts';
+import type { Client } from '../basics/client.ts';
 import { clientsCanUse, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
 import { firstMountPoint } from './mount-point.ts';
-import { always } from '../occasions.ts';
+import { always } from '../basics/occasions.ts';
 
 const settings: Setting[] = [
   {

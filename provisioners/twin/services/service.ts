@@ -5,7 +5,7 @@ import type { Setting, Settings } from '../../../lab/stack.ts';
 import type { Clients, HealthCheck, ServiceModel } from '../../model/cluster-model.ts';
 import { printEncoded } from '../../model/replicas.ts';
 import { onEachClient } from '../../parts/cluster/clients.ts';
-import type { Client } from '../client.ts';
+import type { Client } from '../basics/client.ts';
 
 /** The folder below each export or mount point in which the writers keep their files. */
 export const recordsFolder = 'lab';

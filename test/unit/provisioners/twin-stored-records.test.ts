@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { mountOf } from '../../../provisioners/twin/model.ts';
-import type { Storage } from '../../../provisioners/twin/storage.ts';
+import type { Storage } from '../../../provisioners/twin/layout/storage.ts';
 
 describe('the file system with the records of a twin', () => {
   const mounts = [

@@ -6,7 +6,7 @@ import { furtherTokenMsOf } from '../../../software/corosync/timers.ts';
 import { linkOptionsOf } from '../../formats/corosync/links.ts';
 import type { Command } from '../change.ts';
 import type { CorosyncEdit } from '../../formats/edit.ts';
-import { valuesOf } from '../tunables.ts';
+import { valuesOf } from '../edits/tunables.ts';
 
 const timers = ['token', 'consensus', 'token_coefficient'];
 

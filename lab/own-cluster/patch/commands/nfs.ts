@@ -9,7 +9,7 @@ import { notTried, type Command } from '../change.ts';
 import { editsOfKind, type AttributeEdit, type Edit, type NfsEdit } from '../../formats/edit.ts';
 import { timeIn, withTime } from '../../formats/nfs/nfsd-args.ts';
 import { pacemakerCommands } from './pacemaker.ts';
-import { nfsFiles } from '../edit-targets.ts';
+import { nfsFiles } from '../edits/edit-targets.ts';
 
 const defaultGraceSeconds = 90;
 const learnLease = 'Clients must learn the new lease time while the grace period is still the old one.';

@@ -5,7 +5,7 @@ import { parseConfig } from '../../../../lab/cli/labs/config.ts';
 import { assignments } from '../../../../lab/cli/options.ts';
 import type { OwnCluster } from '../../../../lab/own-cluster/cluster.ts';
 import { collect } from '../../../../lab/own-cluster/input/collect.ts';
-import { tunablesOf } from '../../../../lab/own-cluster/patch/tunables.ts';
+import { tunablesOf } from '../../../../lab/own-cluster/patch/edits/tunables.ts';
 import { writePatch } from '../../../../lab/own-cluster/patch/write-patch.ts';
 import { readCluster } from '../../../../lab/own-cluster/read/read-cluster.ts';
 import type { Tools } from '../../../../lab/own-cluster/tools/sandbox.ts';

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import type { Hopeless } from '../../../../lab/stack/plans/plan.ts';
 import { givenUp as byHeartbeat } from '../../../../provisioners/twin/heartbeat/manager.ts';
 import { givenUp as byKeepalived } from '../../../../provisioners/twin/keepalived/manager.ts';
-import type { Layout } from '../../../../provisioners/twin/layout.ts';
+import type { Layout } from '../../../../provisioners/twin/layout/layout.ts';
 import { givenUp as byPacemaker } from '../../../../provisioners/twin/pacemaker/manager.ts';
 import { crmMonXml } from '../../../fixtures/crm-mon.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { element } from '../../../../lab/util/xml/element.ts';
-import { setPairs } from '../../../../provisioners/twin/pacemaker/pairs.ts';
+import { setPairs } from '../../../../provisioners/twin/basics/cib-pairs.ts';
 
 describe('a value that is set in a CIB', () => {
   it('does not go into a set that a rule limits', () => {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { foldersWrittenBy } from '../../../../provisioners/twin/script-folders.ts';
+import { foldersWrittenBy } from '../../../../provisioners/twin/services/script-folders.ts';
 import { edited, filesOf } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { plannedTwin } from './planned-twin.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { quotableScripts } from '../../../../provisioners/twin/own-scripts.ts';
+import { quotableScripts } from '../../../../provisioners/twin/machines/own-scripts.ts';
 import { excerptLines } from '../../../../reports/run/excerpts.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
