@@ -4,19 +4,16 @@ import { placeText } from '../../lab/own-cluster/source.ts';
 import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import type { OwnPackages } from '../../lab/machines/platforms/platform.ts';
-import { standInText, type StandIn, type TwinFacts } from '../../lab/results/cluster/twin-facts.ts';
+import { standInText, type TwinFacts } from '../../lab/results/cluster/twin-facts.ts';
 import type { LiveSettings, PhaseMarker, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
 import { versionsOf } from '../parts/guest/system.ts';
 import { designOf, type Design } from './design.ts';
-import { modelOf } from './model.ts';
-import { sectionsOf } from './plan.ts';
 import { quotableScripts } from './machines/own-scripts.ts';
 import { citableLines, settingLines } from './cited-lines.ts';
 import { auditsOf, keptFindings } from './findings.ts';
 import { assignmentsOf, settingsOf } from './settings.ts';
-import { valuesOf } from '../../lab/own-cluster/patch/edits/tunables.ts';
-import { uniformSettings } from '../../lab/results/as-written.ts';
+import { editedTwinOf, type EditedTwin } from './edited-twin.ts';
 
 /** The packages whose versions are saved with each run. Every twin has all of them installed. */
 const recordedPackages = [
@@ -57,28 +54,27 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
     storage.resources.length > 0 ? 'DRBD' : storage.devices.length > 0 ? 'a shared disk' : 'no disk';
   const title = `Twin of ${name}: ${clientSetups.map((clientSetup) => clientSetup.title).join(' and ')} with ${disk} and ${manager.title}`;
   const settings = settingsOf(design);
-  const variants = new Map<string, Variant>();
-  const variantWith = (given: Settings): Variant =>
-    variants.getOrInsertComputed(JSON.stringify(given), () => variantOf(cluster, options, given));
+  const editedTwins = new Map<string, EditedTwin>();
+  const twinWith = (values: Settings): EditedTwin =>
+    editedTwins.getOrInsertComputed(JSON.stringify(values), () => editedTwinOf(cluster, options, values));
   const audits = auditsOf(cluster, tools);
   const lines = Object.fromEntries(
     design.servers.toReversed().flatMap((each) => Object.entries(settingLines(each.configuration))),
   );
-  const factsOf = (given: Settings): TwinFacts => {
-    const { design: edited, values } = variantWith(given);
-    const findings = audits.findingsWith(given);
+  const factsOf = (values: Settings): TwinFacts => {
+    const findings = audits.findingsWith(values);
     return {
       path,
       writes: clientSetups.some(({ records }) => records !== undefined),
       ...(disk === 'a shared disk' && { sharedDisk: true }),
       ...(disk === 'no disk' && { noDisk: true }),
-      standIns: standInsOf(cluster, options, given),
-      timers: edited.manager.timers(values).filter(({ seconds }) => seconds > 0),
+      standIns: twinWith(values).standIns(),
+      timers: twinWith(values).timers(),
       lines,
       statements: citableLines(cluster.configurations),
       definitions: definitionsOf(design),
       ...(findings && {
-        set: assignmentsOf(design, settings, given),
+        set: assignmentsOf(design, settings, values),
         findings: keptFindings(findings, design.servers, settings),
       }),
     };
@@ -88,31 +84,19 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
     title,
     twin: factsOf,
     settings,
-    validate: (given) => {
-      const { design: edited, values } = variantWith(given);
-      const ofClients = edited.testedServices.flatMap(
-        ({ clientSetup }) => clientSetup.validate?.(values) ?? [],
-      );
-      return [...edited.manager.validate(values), ...ofClients];
-    },
+    validate: (values) => twinWith(values).problems(),
     topology: () => topology,
     platform:
       packages === undefined ? platform : { ...platform, image: { ...platform.image, own: packages } },
     secretNames: ['authkeys'],
-    plan: (given, secrets) => {
-      const { design: edited, values } = variantWith(given);
-      const introduction = standInsOf(cluster, options, given).map(standInText);
-      return { title, introduction, sections: sectionsOf(edited, values, secrets) };
-    },
-    cluster: (given) => {
-      const { design: edited, values } = variantWith(given);
-      return modelOf(edited, values);
-    },
+    plan: (values, secrets) => ({
+      title,
+      introduction: twinWith(values).standIns().map(standInText),
+      sections: twinWith(values).sections(secrets),
+    }),
+    cluster: (values) => twinWith(values).model(),
   });
-  const liveSteps: LiveSettings['steps'] = (given, changed) => {
-    const { design: edited, values } = variantWith(given);
-    return edited.manager.live?.steps(values, changed) ?? [];
-  };
+  const steps: LiveSettings['steps'] = (values, changed) => twinWith(values).liveSteps(changed);
   /**
    * Appends the file and line of the setting that determines a phase's length, e.g. `deadtime=10 (ha.cf:3)`.
    */
@@ -124,45 +108,11 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   return {
     ...stack,
     audit: audits.run,
-    ...(manager.live && { live: { ...manager.live, steps: liveSteps } }),
+    ...(manager.live && { live: { ...manager.live, steps } }),
     scripts: () => quotableScripts(cluster.configurations.flatMap(({ sources }) => sources)),
     versionsCommand: versionsOf(recordedPackages),
     phases: (takeover, values) => stack.phases(takeover, values).map(withLine),
   };
-}
-
-/** The twin of the user's files after some settings have edited them. */
-interface Variant {
-  design: Design;
-  /** The given settings, completed by what the edited files say. */
-  values: Settings;
-}
-
-function variantOf(
-  cluster: OwnCluster,
-  options: TwinOptions,
-  given: Settings,
-  addCaveat: Design['addCaveat'] = () => undefined,
-): Variant {
-  const design = designOf(cluster, options, uniformSettings(given), addCaveat);
-  return { design, values: valuesOf(design.configuration, given) };
-}
-
-/** Lists the differences from the user's cluster, by building a throwaway plan and collecting its caveats. */
-function standInsOf(cluster: OwnCluster, options: TwinOptions, given: Settings): StandIn[] {
-  const found = new Map<string, StandIn>();
-  const { design, values } = variantOf(cluster, options, given, ({ file, line }, text, ...weights) => {
-    const reliances = weights.filter((each) => each !== 'routine');
-    found.getOrInsert(text, {
-      file,
-      line,
-      text,
-      ...(weights.includes('routine') && { isRoutine: true }),
-      ...(reliances.length > 0 && { reliances }),
-    });
-  });
-  sectionsOf(design, values, { authkeys: 'none' });
-  return [...found.values()];
 }
 
 /**
