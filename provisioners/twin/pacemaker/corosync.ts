@@ -20,6 +20,8 @@ import { editCorosync } from '../../../lab/own-cluster/formats/corosync/edit.ts'
 import { totemTimers } from '../../../lab/own-cluster/formats/corosync/options.ts';
 import { spliced } from '../../../lab/own-cluster/formats/splice.ts';
 import { valuesOf } from '../../../lab/own-cluster/patch/edits/tunables.ts';
+import { parseCorosync } from '../../../lab/own-cluster/formats/corosync/syntax.ts';
+import { linesIn } from '../../../lab/own-cluster/formats/tokens.ts';
 
 /** Returns why Corosync 3 cannot use the user's file in a twin; undefined if it can. */
 function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: Layout): Line | undefined {
@@ -165,14 +167,8 @@ function withoutTls({ addCaveat }: Layout, { configuration }: Server, text: stri
   return withOption(text, 'quorum.device.net', 'tls', 'off');
 }
 
-function quorumSection(text: string): string {
-  const lines = text
-    .replace(/#.*/g, '')
-    .replace(/^[^]*?(?=^[ \t]*quorum[ \t]*\{)/m, '')
-    .split('\n');
-  let depth = 0;
-  const last = lines.findIndex(
-    (line) => (depth += Number(line.includes('{')) - Number(line.includes('}'))) === 0,
-  );
-  return lines.slice(0, last + 1).join('\n');
+/** Returns the section quorum as the user wrote it, without its comments. */
+function quorumSection(conf: string): string | undefined {
+  const section = parseCorosync(linesIn(conf)).sections.find(({ path }) => path === 'quorum');
+  return section && conf.slice(section.head.from, section.end?.to).replace(/#.*/g, '');
 }

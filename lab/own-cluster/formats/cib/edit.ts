@@ -69,7 +69,7 @@ function sectionOf({ nodes }: Document, tag: string): ParsedElement {
 }
 
 function resourceOf({ nodes }: Document, id: string): ParsedElement {
-  const tags = ['primitive', 'group', 'clone', 'master'];
+  const tags = ['primitive', 'group', 'clone', 'master', 'bundle'];
   const resource = nodes.find((each) => tags.includes(each.tag) && attribute(each, 'id') === id);
   if (resource === undefined) throw new CannotEdit(`The XML does not define ${id}.`);
   return resource;
