@@ -1,3 +1,5 @@
+import { element, xmlDocument, type Element } from '../../lab/util/xml/element.ts';
+
 /** `time` is in seconds, and goes into the XML without rounding. */
 interface Timed {
   name: string;
@@ -28,8 +30,7 @@ export type Problem =
  */
 export function renderJunit(overall: Timed, suites: readonly TestSuite[]): string {
   const cases = suites.flatMap((suite) => suite.cases);
-  const root = element('testsuites', totals(overall, cases), suites.map(suiteElement));
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${root.join('\n')}\n`;
+  return xmlDocument(element('testsuites', totals(overall, cases), ...suites.map(suiteElement)));
 }
 
 /**
@@ -49,17 +50,17 @@ export function withoutAttachments(text: string): string {
   return text.replaceAll('[[', '[ [');
 }
 
-function totals({ name, time }: Timed, cases: readonly TestCase[]): Record<string, string | number> {
+function totals({ name, time }: Timed, cases: readonly TestCase[]): Element['attributes'] {
   const failures = count(cases, 'failure');
   const errors = count(cases, 'error');
-  return { name, tests: cases.length, failures, errors, time };
+  return { name, tests: String(cases.length), failures, errors, time: String(time) };
 }
 
-function count(cases: readonly TestCase[], kind: Problem['kind']): number {
-  return cases.filter(({ problem }) => problem?.kind === kind).length;
+function count(cases: readonly TestCase[], kind: Problem['kind']): string {
+  return String(cases.filter(({ problem }) => problem?.kind === kind).length);
 }
 
-function suiteElement(suite: TestSuite): Xml {
+function suiteElement(suite: TestSuite): Element {
   const { cases, startedAt } = suite;
   const attributes = {
     ...totals(suite, cases),
@@ -67,56 +68,29 @@ function suiteElement(suite: TestSuite): Xml {
     ...(startedAt === undefined ? {} : { timestamp: startedAt.replace(/(?:\.\d+)?Z$/, '') }),
   };
   const properties = Object.entries(suite.properties ?? {}).map(([name, value]) =>
-    element('property', { name, value }),
+    element('property', { name, value: String(value) }),
   );
-  return element('testsuite', attributes, [
-    ...(properties.length === 0 ? [] : [element('properties', {}, properties)]),
+  return element(
+    'testsuite',
+    attributes,
+    ...(properties.length === 0 ? [] : [element('properties', {}, ...properties)]),
     ...cases.map(caseElement),
-  ]);
-}
-
-function problemElement({ kind, text, ...attributes }: Problem): Xml {
-  return element(kind, attributes, text);
-}
-
-function caseElement({ name, classname, time, problem, output }: TestCase): Xml {
-  return element('testcase', { name, classname, time }, [
-    ...(problem === undefined ? [] : [problemElement(problem)]),
-    ...(output === undefined ? [] : [element('system-out', {}, withoutAttachments(output.join('\n')))]),
-  ]);
-}
-
-const entities: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&apos;',
-  '\t': '&#9;',
-  '\n': '&#10;',
-  '\r': '&#13;',
-};
-
-/** Lines of escaped markup. Only `element` creates them. */
-type Xml = readonly string[];
-
-function element(
-  name: string,
-  attributes: Readonly<Record<string, string | number>>,
-  content: string | readonly Xml[] = [],
-): Xml {
-  const given = Object.entries(attributes).map(
-    ([key, value]) => ` ${key}="${escaped(String(value), /[&<>"'\t\n\r]/g)}"`,
   );
-  const open = `${name}${given.join('')}`;
-  if (content.length === 0) return [`<${open}/>`];
-  if (typeof content === 'string') return [`<${open}>${escaped(content, /[&<>"'\r]/g)}</${name}>`];
-  return [`<${open}>`, ...content.flat().map((line) => `  ${line}`), `</${name}>`];
 }
 
-/** Escapes text, and removes characters that XML 1.0 does not allow. */
-function escaped(text: string, special: RegExp): string {
-  return text
-    .replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '')
-    .replace(special, (character) => entities[character] ?? '');
+function caseElement({ name, classname, time, problem, output }: TestCase): Element {
+  return element(
+    'testcase',
+    { name, classname, time: String(time) },
+    ...(problem === undefined ? [] : [problemElement(problem)]),
+    ...(output === undefined ? [] : [outputElement(output)]),
+  );
+}
+
+function problemElement({ kind, text, ...attributes }: Problem): Element {
+  return { ...element(kind, attributes), text };
+}
+
+function outputElement(lines: readonly string[]): Element {
+  return { ...element('system-out', {}), text: withoutAttachments(lines.join('\n')) };
 }

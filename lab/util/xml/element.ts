@@ -43,14 +43,27 @@ export function attribute(owner: Element | undefined, name: string): string {
   return owner?.attributes[name] ?? '';
 }
 
-/** Serialises an element. Text content is left out, because a CIB has none. */
-export function xmlOf({ tag, attributes, children }: Element, indent = ''): string {
-  const escaped = (value: string): string =>
-    value.replace(/[<>&"\n\t]/g, (each) => `&#${each.charCodeAt(0)};`);
-  const head = [
-    tag,
-    ...Object.entries(attributes).map(([name, value]) => `${name}="${escaped(value)}"`),
-  ].join(' ');
-  if (children.length === 0) return `${indent}<${head}/>\n`;
-  return `${indent}<${head}>\n${children.map((child) => xmlOf(child, `${indent}  `)).join('')}${indent}</${tag}>\n`;
+export const xmlDocument = (root: Element): string =>
+  `<?xml version="1.0" encoding="UTF-8"?>\n${xmlOf(root)}`;
+
+/** Serialises an element, with one line for each tag. An element has either children or a text. */
+export function xmlOf({ tag, attributes, text, children }: Element, indent = ''): string {
+  const pairs = Object.entries(attributes).map(
+    ([name, value]) => ` ${name}="${escaped(value, inAttribute)}"`,
+  );
+  const opening = `${indent}<${tag}${pairs.join('')}`;
+  if (children.length > 0)
+    return `${opening}>\n${children.map((child) => xmlOf(child, `${indent}  `)).join('')}${indent}</${tag}>\n`;
+  return text === '' ? `${opening}/>\n` : `${opening}>${escaped(text, inText)}</${tag}>\n`;
+}
+
+/** A parser turns white space in an attribute into spaces, and a carriage return anywhere into a newline. */
+const inAttribute = /[<>&"\t\n\r]/g;
+const inText = /[<>&\r]/g;
+
+/** XML 1.0 has no way to write these characters. */
+const forbidden = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
+
+function escaped(text: string, special: RegExp): string {
+  return text.replace(forbidden, '').replace(special, (character) => `&#${character.charCodeAt(0)};`);
 }

@@ -1,4 +1,4 @@
-import { element, xmlOf, type Element } from '../../../lab/util/xml/element.ts';
+import { element, xmlDocument, type Element } from '../../../lab/util/xml/element.ts';
 import { setAgent } from '../../../lab/own-cluster/model/cib.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -41,8 +41,7 @@ export function cibXml({
     element('rsc_defaults', {}, ...nvset('meta_attributes', 'rsc-defaults', defaults)),
   );
   const version = { 'validate-with': 'pacemaker-3.9', admin_epoch: '0', epoch: '1', num_updates: '0' };
-  const cib = element('cib', version, configuration, element('status', {}));
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${xmlOf(cib)}`;
+  return xmlDocument(element('cib', version, configuration, element('status', {})));
 }
 
 export function primitive(

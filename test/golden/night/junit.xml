@@ -12,9 +12,9 @@
       <failure type="slower" message="the median stall is 77.2 s, before it was 61.2 s (20 runs): 26.1 % more">median stall 77.2 s, was 61.2 s (+16.0 s, +26 %)
 slower: the median stall is 77.2 s, before it was 61.2 s (20 runs): 26.1 % more
 outside prediction: run 2 is above its predicted band of 55 to 72 s
-largest change: detect failure, 10.2 s -&gt; 27.1 s (deadtime=30)
-changed: setting deadtime: 10 -&gt; 30
-changed: package drbd-utils on nfs01: 9.15.0-1 -&gt; 9.22.0-1</failure>
+largest change: detect failure, 10.2 s -&#62; 27.1 s (deadtime=30)
+changed: setting deadtime: 10 -&#62; 30
+changed: package drbd-utils on nfs01: 9.15.0-1 -&#62; 9.22.0-1</failure>
       <system-out>verdict: regressed; median stall 77.2 s, was 61.2 s (+16.0 s, +26 %)
 2 of 2 runs passed
 regression, slower: the median stall is 77.2 s, before it was 61.2 s (20 runs): 26.1 % more
@@ -59,7 +59,7 @@ run 2 (20261122T010010Z-pacemaker-centos7-hard-halt-1): pass, stall 45.3 s</syst
       <failure type="lost-write" message="3 acknowledged writes were lost in 1 of 2 runs; none in 20 runs before">median stall 52.8 s, was 52.3 s (+523 ms, +1 %)
 lost writes: 3 acknowledged writes were lost in 1 of 2 runs; none in 20 runs before
 new error: EROFS was seen 12 times in 1 of 2 runs; never before
-changed: package drbd-utils on nfs01: 9.15.0-1 -&gt; 9.22.0-1</failure>
+changed: package drbd-utils on nfs01: 9.15.0-1 -&#62; 9.22.0-1</failure>
       <system-out>verdict: regressed; median stall 52.8 s, was 52.3 s (+523 ms, +1 %)
 1 of 2 runs passed
 regression, lost writes: 3 acknowledged writes were lost in 1 of 2 runs; none in 20 runs before

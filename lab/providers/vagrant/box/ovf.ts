@@ -1,3 +1,5 @@
+import { element, xmlOf } from '../../../util/xml/element.ts';
+
 /**
  * The machine that VirtualBox imports from a box. Vagrant then sets its memory and processors, and adds NICs.
  */
@@ -18,14 +20,16 @@ const kinds = { processor: 3, memory: 4, nic: 10, disk: 17, otherStorage: 20 } a
  * disk, a NIC on NAT. The schema requires the properties of each item in alphabetical order.
  */
 export function ovfDescriptor({ name, disk, diskBytes, memoryMib }: OvfMachine): string {
-  const item = (caption: string, properties: Readonly<Record<string, string | number>>): string =>
-    [
-      '      <Item>',
-      ...Object.entries({ ...properties, Caption: caption, ElementName: caption })
-        .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([key, value]) => `        <rasd:${key}>${value}</rasd:${key}>`),
-      '      </Item>',
-    ].join('\n');
+  const item = (caption: string, properties: Readonly<Record<string, string | number>>): string => {
+    const children = Object.entries<string | number>({
+      ...properties,
+      Caption: caption,
+      ElementName: caption,
+    })
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([key, value]) => ({ ...element(`rasd:${key}`, {}), text: String(value) }));
+    return xmlOf(element('Item', {}, ...children), '      ').trimEnd();
+  };
   const items = [
     item('1 virtual CPU', {
       Description: 'Number of virtual CPUs',

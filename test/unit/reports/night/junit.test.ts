@@ -204,7 +204,7 @@ describe('JUnit XML of a night', () => {
     expect(hostile).not.to.match(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\uffff]|\p{Cs}/u);
     expect(hostile).not.to.match(/<system-out>[^<]*\[\[ATTACHMENT/);
     expect(hostile).not.to.contain('<img').and.not.to.contain('<![CDATA');
-    expect(hostile).to.contain('&lt;img src=x');
+    expect(hostile).to.contain('&#60;img src=x');
   });
 });
 
