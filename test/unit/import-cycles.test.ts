@@ -6,35 +6,23 @@ import { cyclesIn, importsIn, sourceFiles, type ImportGraph } from '../import-gr
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** These files are part of a cycle if imports of types count. The list may only shrink. */
-const knownInTypeCycles = [
-  'lab/cli/commands/nightly.ts',
-  'lab/cli/nights/night-list.ts',
-  'lab/cli/nights/night-request.ts',
-];
-
-function graphOfSources({ withTypes }: { withTypes: boolean }): ImportGraph {
+function graphOfSources(): ImportGraph {
   const files = sourceFiles(['{bench,bin,lab,provisioners,reports,scenarios}/**/*.[jt]s']);
   const importedBy = (file: string): string[] =>
-    importsIn(readFileSync(join(root, file), 'utf8'))
-      .filter(({ isTypeOnly }) => withTypes || !isTypeOnly)
-      .map(({ path }) => posix.join(posix.dirname(file), path));
+    importsIn(readFileSync(join(root, file), 'utf8')).map(({ path }) =>
+      posix.join(posix.dirname(file), path),
+    );
   return new Map(files.map((file) => [file, importedBy(file)]));
 }
 
 describe('the imports of the sources', () => {
-  it('have no cycle at run time', () => {
-    const graph = graphOfSources({ withTypes: false });
+  it('have no cycle, not even of types', () => {
+    const graph = graphOfSources();
     expect(graph.get('lab/check.ts')).to.include('lab/util/errors.ts');
-    expect([...cyclesIn(graph).values()]).to.deep.equal([]);
-  });
-
-  it('have no cycle of types beyond the known ones', () => {
-    const cycles = cyclesIn(graphOfSources({ withTypes: true }));
-    const added = [...cycles].filter(([file]) => !knownInTypeCycles.includes(file)).map(([, cycle]) => cycle);
-    const resolved = knownInTypeCycles.filter((file) => !cycles.has(file));
-    expect(added, 'new cycles; move what these files share into a file of its own').to.deep.equal([]);
-    expect(resolved, 'files to remove from knownInTypeCycles').to.deep.equal([]);
+    expect(
+      [...cyclesIn(graph).values()],
+      'cycles; move what these files share into a file of its own',
+    ).to.deep.equal([]);
   });
 });
 

@@ -8,7 +8,7 @@ import { baselineActions } from './baseline.ts';
 import { platformNames, products } from './image.ts';
 import { topics } from './list.ts';
 import { namedFaults } from '../../faults/parts/catalogue.ts';
-import { listFormats } from '../nights/night-list.ts';
+import { listFormats } from '../nights/night-options.ts';
 import { providers, scenarios, stacks } from '../registry.ts';
 import { editions } from '../../stack/editions.ts';
 import { knownCommands } from '../load-commands.ts';

@@ -1,4 +1,3 @@
-import { Option } from '@commander-js/extra-typings';
 import { resolve } from 'node:path';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import type { NightHost } from '../../campaigns/nightly/plan-night.ts';
@@ -15,13 +14,14 @@ import type { Night } from '../../results/nights/night.ts';
 import { labsHome } from '../../run/cluster/lab-folder.ts';
 import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
-import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { listLabs } from '../labs/known-labs.ts';
 import { builtInFailureOf } from '../nights/built-in-failure.ts';
-import { listFormats, printPlan } from '../nights/night-list.ts';
+import { printPlan } from '../nights/night-list.ts';
+import { nightlyCommand, type NightOptions } from '../nights/night-options.ts';
 import { nightProvider, nightRequest, loadUserFiles, type NightRequest } from '../nights/night-request.ts';
 import { nightView } from '../nights/night-view.ts';
-import { configuredOutOption, defaultOut, notifyOption, setOption, withRunOptions } from '../options.ts';
+import { defaultOut } from '../options.ts';
 import { print, printResult, printNote } from '../output.ts';
 import { finishNight } from '../nights/print-night.ts';
 import { displayPath } from '../results/print-run.ts';
@@ -37,36 +37,6 @@ export const examples: Examples = [
   ['lab nightly --shard 2/3 --seed 7', 'the second of three machines'],
   ['lab nightly --list --format github --shards 3', 'a job matrix for GitHub Actions'],
 ];
-
-export type NightOptions = GlobalOptions & Partial<ReturnType<ReturnType<typeof nightlyCommand>['opts']>>;
-
-function nightlyCommand(subcommand: Subcommand) {
-  const base = subcommand
-    .description(
-      'Run all scenarios on the stack of lab.yaml, or else on all stacks, compare the results with earlier nights, and report regressions.',
-    )
-    .option('--config <file>', 'settings of the night (default: nightly.yaml)')
-    .option(
-      '--stacks <a,b>',
-      'stacks, files, or variants from nightly.yaml, e.g. heartbeat-sarge+slow (default: from nightly.yaml, else lab.yaml)',
-    )
-    .option('--scenarios <a,b>', 'only these scenarios or files')
-    .addOption(setOption);
-  return withRunOptions(base, 'random; in virtual time the same every night')
-    .option('--budget <time>', 'time limit, e.g. 4h or 90m; runs that do not fit are skipped and listed')
-    .option('--shard <i/n>', 'run only part i of n, e.g. 1/3; parts are balanced by expected run time')
-    .option('--resume [night]', 'continue an interrupted night (default: the latest)')
-    .option('--failed', 'repeat what did not pass in the newest night, with the same settings and seed')
-    .option('--list', 'show the plan with estimated times and exit')
-    .addOption(
-      new Option('--format <format>', 'format of --list: text, json, github, gitlab')
-        .choices(listFormats)
-        .default('text' as const),
-    )
-    .option('--shards <n>', 'number of jobs for --format github or gitlab (default: one for each cluster)')
-    .addOption(notifyOption)
-    .addOption(configuredOutOption);
-}
 
 export function define(subcommand: Subcommand, context: CliContext): void {
   nightlyCommand(subcommand).action(async (_options, command) => {

@@ -12,11 +12,9 @@ import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext } from '../program.ts';
 import type { PreparedNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { NightRequest } from './night-request.ts';
-import type { NightOptions } from '../commands/nightly.ts';
+import type { NightOptions } from './night-options.ts';
 import { print, printJson, printNote, table } from '../output.ts';
 import { paragraphs } from '../../../reports/shared/terminal-text.ts';
-
-export const listFormats = ['text', 'json', 'github', 'gitlab'] as const;
 
 /**
  * Prints what a night would run.

@@ -11,7 +11,7 @@ import { providerSettings, readConfig, askedProvider } from '../labs/config.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { clientAndLoadSettings, assignments, defaultOut, maxStallOf, repeatOf, seedOf } from '../options.ts';
 import { openProvider, scenarios, stacks } from '../registry.ts';
-import type { NightOptions } from '../commands/nightly.ts';
+import type { NightOptions } from './night-options.ts';
 import type { NewNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { Scenario } from '../../scenario.ts';
 import { isPath } from '../load/own-file.ts';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { nightRequest } from '../../../../lab/cli/nights/night-request.ts';
-import type { NightOptions } from '../../../../lab/cli/commands/nightly.ts';
+import type { NightOptions } from '../../../../lab/cli/nights/night-options.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { inFolder } from '../run-lab.ts';
 
