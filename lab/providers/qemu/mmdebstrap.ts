@@ -7,7 +7,7 @@ import type { Progress } from '../../util/progress.ts';
 import { runProgram, lastLines } from '../../util/programs/run-program.ts';
 import { shellQuote as q } from '../../util/programs/shell-quote.ts';
 import { namespaceRefusal, unsharePrefix } from './namespaces.ts';
-import { packageArchive, withoutSecrets } from './package-archive.ts';
+import { packageArchive, withMaskedLogins } from './package-archive.ts';
 
 /**
  * Files in the new system that hold the host's proxy settings and passwords. The caller's hooks must remove
@@ -70,7 +70,7 @@ export async function mmdebstrap(
       if (phase !== undefined) progress.note(phase);
     },
   });
-  const output = withoutSecrets(result.output);
+  const output = withMaskedLogins(result.output);
   if (!result.succeeded) {
     const refusal = await namespaceRefusal({ path, root: isRoot });
     throw new HostError(

@@ -96,7 +96,7 @@ async function hostLogins(fsRoot: string): Promise<string[]> {
 }
 
 /** Masks user names and passwords in URLs. */
-export function withoutSecrets(text: string): string {
+export function withMaskedLogins(text: string): string {
   return text.replace(/(\bhttps?:\/\/)[^/\s@'"]+@/g, '$1***@');
 }
 

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { isCandidate } from '../../../lab/own-cluster/input/file-kinds.ts';
 import { secretStandIn, withoutSecrets } from '../../../lab/util/text/secrets.ts';
+import { shownCommand } from '../../../lab/util/text/shown-command.ts';
 
 /** From the metadata of resource-agents, fence-agents and cluster-glue in Debian 12 and 13. */
 const ofAgents =
@@ -148,6 +149,14 @@ describe('secrets in the options of commands', () => {
         for (const secret of [...secrets, secretStandIn])
           expect(withoutSecrets(text.split('§').join(secret))).to.equal(text.replaceAll('§', secretStandIn));
       });
+
+  it("are hidden in a user's own command too, where the policy is never the weaker one", () => {
+    const commands = [...inOptions, ...inQuotes].map((text) => text.replaceAll('§', 'hush'));
+    const shown = commands.flatMap((each) => [shownCommand([each]), shownCommand(['ssh', 'nfs1', each])]);
+    expect(shown.filter((each) => each.includes('hush'))).to.deep.equal([]);
+    expect(withoutSecrets('./fence.sh hush')).to.include('hush');
+    expect(shownCommand(['./fence.sh hush'])).to.equal('./fence.sh …');
+  });
 
   it('are replaced with all their quoted parts', () => {
     expect(withoutSecrets("ipmitool -P 'it'\\''s a hush' -k $'a hush' on")).to.equal(

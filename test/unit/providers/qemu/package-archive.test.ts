@@ -5,7 +5,7 @@ import type { PackageSource } from '../../../../lab/machines/platforms/package-s
 import {
   packageArchive,
   publicSources,
-  withoutSecrets,
+  withMaskedLogins,
   type PackageArchive,
 } from '../../../../lab/providers/qemu/package-archive.ts';
 import { inFakeHost } from '../../machines/host/fake-host.ts';
@@ -168,10 +168,10 @@ describe('the archive of the system image', () => {
 
 describe('messages of the image build', () => {
   it('show no user names and passwords of addresses', () => {
-    expect(withoutSecrets('Err:1 http://ci:se%40cret@proxy.example:3128/x failed')).to.equal(
+    expect(withMaskedLogins('Err:1 http://ci:se%40cret@proxy.example:3128/x failed')).to.equal(
       'Err:1 http://***@proxy.example:3128/x failed',
     );
-    expect(withoutSecrets('see http://deb.debian.org/debian, mail a@b.example')).to.equal(
+    expect(withMaskedLogins('see http://deb.debian.org/debian, mail a@b.example')).to.equal(
       'see http://deb.debian.org/debian, mail a@b.example',
     );
   });
