@@ -7,6 +7,7 @@ import { digestOf } from '../lab/results/digest.ts';
 import type { RunRecord } from '../lab/results/record.ts';
 import { lab, withWorkFolder } from './labs.ts';
 import type { BenchRow } from './row.ts';
+import { processStat } from '../lab/util/programs/process-stat.ts';
 
 const project = join(import.meta.dirname, '..');
 const release = '1875b49';
@@ -102,8 +103,8 @@ function watchHost(folder: string): () => Promise<string> {
     for (const pid of readdirSync('/proc').filter((each) =>
       textOf(`/proc/${each}/cmdline`).includes('fabric.json'),
     )) {
-      const [user, system] = textOf(`/proc/${pid}/stat`).split(' ').slice(13);
-      if (system !== undefined) ticks.set(pid, Number(user) + Number(system));
+      const stat = processStat(Number(pid));
+      if (stat !== undefined) ticks.set(pid, stat.cpuTicks);
     }
   }, 1000);
   return async () => {

@@ -1,5 +1,6 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { InfrastructureError } from '../../util/errors.ts';
 import { runProgram } from '../../util/programs/run-program.ts';
@@ -107,7 +108,7 @@ export async function saveState(qmp: Qmp, name: string): Promise<void> {
 /** Shuts QEMU down cleanly, so that it writes out cached disk data. Kills it if that takes over 5 s. */
 export async function quitMachine(qmp: Qmp, files: MachineSockets): Promise<void> {
   await qmp.command('quit').catch(() => undefined);
-  await Promise.race([qmp.ended, new Promise((resolve) => setTimeout(resolve, 5000).unref())]);
+  await Promise.race([qmp.ended, sleep(5000, undefined, { ref: false })]);
   qmp.close();
   await endMachine(files);
   await rm(portFile(files.qmp), { force: true });

@@ -5,8 +5,6 @@ const separator = String.raw`[\s'"\\;&|()]+`;
 
 const piecesOf = (text: string): string[] => text.split(new RegExp(separator)).filter(Boolean);
 
-const escaped = (text: string): string => text.replaceAll(/[$*+.?[\]^{}]/g, String.raw`\$&`);
-
 /**
  * Returns a function that removes the hidden words of the operator's commands from a line of a server's log.
  * sudo and systemd-run, among others, log the commands that they run.
@@ -33,6 +31,7 @@ function quotationsOf(command: readonly string[]): RegExp[] {
   return pieces.flatMap((piece, n) => {
     const before = pieces[n - 1];
     if (before === undefined || shown.includes(piece)) return [];
-    return new RegExp(String.raw`(?<![\w-])(${escaped(before)})${separator}${escaped(piece)}(?!\w).*`);
+    const quotation = `(${RegExp.escape(before)})${separator}${RegExp.escape(piece)}`;
+    return new RegExp(String.raw`(?<![\w-])${quotation}(?!\w).*`);
   });
 }

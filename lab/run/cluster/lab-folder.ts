@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
-import { readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { holdLock, lockPurpose, type Lock } from '../../util/files/file-lock.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
+import { replaceFile } from '../../util/files/files.ts';
 
 /**
  * Names become folders that may be deleted recursively, so lab.json must not be able to name any other path.
@@ -177,8 +178,7 @@ export async function writeUnfinishedJson(directory: string, description: LabDes
 }
 
 async function writeDescription(file: string, description: LabDescription): Promise<void> {
-  await writeFile(`${file}.new`, `${JSON.stringify(description, null, 2)}\n`);
-  await rename(`${file}.new`, file);
+  await replaceFile(file, `${JSON.stringify(description, null, 2)}\n`, { flush: false });
 }
 
 /** Deletes the description of a lab that is about to be provisioned again. */
@@ -200,7 +200,7 @@ export async function markClean(directory: string): Promise<void> {
 }
 
 /** @throws HostError naming the process that holds the lock of the lab */
-export async function lockLab(directory: string, purpose: string): Promise<Lock & AsyncDisposable> {
+export async function lockLab(directory: string, purpose: string): Promise<Lock> {
   await makeFolder(directory, { mode: 0o700 }).catch(async (error: unknown) => {
     throw await inaccessible(dirname(directory), error);
   });
