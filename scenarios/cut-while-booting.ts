@@ -1,7 +1,11 @@
 import { partition } from '../lab/faults/partition.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
+import { skippedWhere } from './parts/skip-reasons.ts';
 import { loseReplica, networkReturns, othersThan, standbyLossOutage } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { managerNamed } from '../lab/software/managers.ts';
+import { drbdShows } from '../lab/software/drbd/status.ts';
+import { hasReplicas } from '../lab/stack/fault-targets.ts';
 
 const powerLoss = powerOff();
 
@@ -11,9 +15,14 @@ export const cutWhileBooting = usualScenario({
   question:
     'If the standby is cut off while it joins, does it start the service although the other server runs it?',
   needs: ['power', 'network-rules'],
+  unsuited: skippedWhere((targets) =>
+    managerNamed(targets.clusterService).hasAllMembers === undefined && !hasReplicas(targets)
+      ? 'neither a list of members nor a replica shows when a server has joined'
+      : undefined,
+  ),
 
   async run(stage, server, standby) {
-    const { networks, replication, bootAlone, clusterService: managerUnit } = stage.faultTargets();
+    const { networks, replication, bootAlone, clusterService } = stage.faultTargets();
     // With more than two servers, cut off the standby rather than the active server, which thus keeps its
     // quorum.
     const isolated = stage.servers.length > 2 ? standby : server;
@@ -21,16 +30,10 @@ export const cutWhileBooting = usualScenario({
       networks: [...new Set([...networks.heartbeat, networks.replication])],
       peer: othersThan(stage, isolated),
     });
-    const membershipPoll = {
-      heartbeat: {
-        command: 'for node in $(cl_status listnodes -n); do cl_status nodestatus "$node"; done',
-        prints: /^(?:up|active)\n(?:up|active)/,
-      },
-      // VRRP has no membership list, so DRBD's state is used to see that the standby has joined.
-      keepalived: { command: replication.stateCommand, prints: /ro:Secondary\/Primary/ },
-    }[managerUnit] ?? {
-      command: 'corosync-quorumtool -s',
-      prints: new RegExp(`Nodes: +${stage.servers.length}`),
+    // If the manager has no list of members, the replica shows that the standby has joined.
+    const membershipPoll = managerNamed(clusterService).hasAllMembers?.(stage.servers.length) ?? {
+      command: replication.stateCommand,
+      prints: drbdShows.activePeer,
     };
     await loseReplica(stage, powerLoss, standby, { name: 'loss', title: `${standby} has no power` });
     await stage.window(

@@ -2,6 +2,8 @@ import { diskError } from '../lab/faults/disk-error.ts';
 import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { repairDisk, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { managerNamed } from '../lab/software/managers.ts';
+import { drbdShows } from '../lab/software/drbd/status.ts';
 
 export const diskErrorScenario = usualScenario({
   name: 'disk-error',
@@ -12,9 +14,7 @@ export const diskErrorScenario = usualScenario({
   async run(stage, server) {
     const { replication, clusterService } = stage.faultTargets();
     const broken = diskError(replication.backingDisk);
-    // Allow Pacemaker to move the service, because DRBD's resource agent makes it prefer a server that has a
-    // disk.
-    const mayMove = clusterService === 'pacemaker';
+    const mayMove = managerNamed(clusterService).avoidsDisklessServer;
     const expected = { cause: 'none', ...(mayMove && { mayMove }) } as const;
     let holder = server; // The server that currently runs the service.
     const recover = async (): Promise<void> => {
@@ -30,7 +30,7 @@ export const diskErrorScenario = usualScenario({
           node: stage.peerOf(server),
           what: 'the lost disk, as the other server sees it',
           command: replication.stateCommand,
-          prints: /ds:UpToDate\/(Diskless|Failed)/,
+          prints: drbdShows.peerWithoutDisk,
         });
         await recover();
       },

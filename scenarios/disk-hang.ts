@@ -2,9 +2,10 @@ import { diskStall } from '../lab/faults/disk-stall.ts';
 import { skipIfNoReplicatedWrites, skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { managerNamed } from '../lab/software/managers.ts';
 
 const skipIfNoFencing = skippedWhere(({ fences, clusterService }) =>
-  fences && clusterService === 'pacemaker'
+  fences && managerNamed(clusterService).fencesMembers
     ? undefined
     : 'only Pacemaker with fencing can take the service from a server that hangs; see disk-stall',
 );

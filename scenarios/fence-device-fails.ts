@@ -3,6 +3,7 @@ import { halt } from '../lab/faults/halt.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, serverReturns } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { managerNamed } from '../lab/software/managers.ts';
 
 /** Without a second fencing level, the device stays broken for this long after its first failure. */
 const brokenMs = 10_000;
@@ -15,7 +16,7 @@ export const fenceDeviceFails = usualScenario({
   needs: halt.needs,
   unsuited: skippedWhere(({ fences, fenceLevels, clusterService }, { stack }) => {
     if (!fences) return 'this cluster has no fencing';
-    if (clusterService !== 'pacemaker') return 'only Pacemaker reports a failed attempt to fence';
+    if (!managerNamed(clusterService).logsFencing) return 'only Pacemaker reports a failed attempt to fence';
     return fenceLevels?.(stack.preferredActive())[0]?.devices.length === 0
       ? 'its first fencing level is not a power switch; for SBD, see sbd-disk-loss'
       : undefined;

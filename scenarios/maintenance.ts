@@ -1,8 +1,10 @@
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover } from './parts/recovery.ts';
 import { checksWithoutFault, usualScenario } from './parts/usual-checks.ts';
+import { managerNamed } from '../lab/software/managers.ts';
+import { InfrastructureError } from '../lab/util/errors.ts';
 
-const maintenanceMode = 'crm_attribute --name maintenance-mode';
+const noMaintenanceMode = 'only Pacemaker has a maintenance mode';
 
 export const maintenance = usualScenario({
   name: 'maintenance',
@@ -10,36 +12,32 @@ export const maintenance = usualScenario({
   question:
     'Can the cluster software be updated while the service runs, and does it leave the service alone afterwards?',
   unsuited: skippedWhere(({ clusterService }) =>
-    clusterService === 'pacemaker' ? undefined : 'only Pacemaker has a maintenance mode',
+    managerNamed(clusterService).maintenance === undefined ? noMaintenanceMode : undefined,
   ),
 
   async run(stage, server) {
-    const { clusterService } = stage.faultTargets();
+    const commands = managerNamed(stage.faultTargets().clusterService).maintenance;
+    if (commands === undefined) throw new InfrastructureError(noMaintenanceMode);
     await stage.window(
       { name: 'maintenance', title: 'the cluster software restarts', from: server, cause: 'none' },
       async () => {
         await stage.runCommand({
           node: server,
           title: 'the operator begins the maintenance',
-          command: `${maintenanceMode} --update true && crm_resource --wait`,
+          command: commands.begin,
         });
         for (const node of [...othersThan(stage, server), server]) {
           await stage.runCommand({
             node,
             title: `the operator restarts the cluster software on ${node}`,
-            command: `systemctl stop ${clusterService} corosync && systemctl start corosync ${clusterService}`,
+            command: commands.restart,
           });
-          await stage.see({
-            node,
-            what: `${node} to be a member again`,
-            command: 'crmadmin --status "$(crm_node --name)" 2>&1',
-            prints: /S_IDLE|S_NOT_DC/,
-          });
+          await stage.see({ node, what: `${node} to be a member again`, ...commands.hasRejoined });
         }
         await stage.runCommand({
           node: server,
           title: 'the operator ends the maintenance',
-          command: `crm_resource --wait && ${maintenanceMode} --delete && crm_resource --wait`,
+          command: commands.end,
         });
         await stage.settled();
         await writersRecover(stage);

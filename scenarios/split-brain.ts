@@ -8,6 +8,7 @@ import { writersRecover } from './parts/recovery.ts';
 import { stallWithinBudget } from '../lab/checks/stall-within-budget.ts';
 import { neverTwoActive } from '../lab/checks/never-two-active.ts';
 import { checksWithoutFault, usualScenario } from './parts/usual-checks.ts';
+import { drbdShows } from '../lab/software/drbd/status.ts';
 
 /** How long both servers stay active: enough for clients to write on both. */
 const splitMs = 15_000;
@@ -51,12 +52,12 @@ export const splitBrain = usualScenario({
             node: [first, second],
             what: 'replicas that refuse each other',
             command,
-            prints: /cs:StandAlone/,
+            prints: drbdShows.refusedPeer,
           },
           { timeoutMs: stage.timeouts.redundancyMs },
         );
         for (const node of [first, second])
-          await stage.see({ node, what: 'the state of the replica', command, prints: /cs:/ });
+          await stage.see({ node, what: 'the state of the replica', command, prints: drbdShows.anyState });
         const survivor = await stage.settled();
         for (const each of replication.discard(stage.peerOf(survivor), survivor))
           await stage.runCommand(each);

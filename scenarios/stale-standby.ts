@@ -5,6 +5,7 @@ import { NotRecoveredError } from '../lab/util/errors.ts';
 import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { managerNamed } from '../lab/software/managers.ts';
 
 /** Clients write this long after the standby has lost its replication. */
 const unreplicatedMs = 5000;
@@ -57,19 +58,20 @@ export const staleStandby = usualScenario({
 });
 
 /**
- * Starts the service as an operator would, if heartbeat has given up. heartbeat does not retry after DRBD has
- * refused to promote an outdated replica, so without automatic failback the service would stay down.
+ * Starts the service as an operator would, if the cluster manager has given up for good after the refused
+ * promotion of an outdated replica. Without automatic failback the service would stay down.
  */
 async function restartAbandonedService(stage: Stage, server: string): Promise<void> {
   const { clusterService, moves } = stage.faultTargets();
-  if (clusterService !== 'heartbeat' || stage.failsBack) return;
+  const manager = managerNamed(clusterService);
+  if (!manager.runsOneSequence || stage.failsBack) return;
   try {
     await stage.clientsWrite({ timeoutMs: operatorWaitsMs });
   } catch (error) {
     if (!(error instanceof NotRecoveredError)) throw error;
     await stage.runCommand({
       ...moves.takeover(server, stage.peerOf(server)),
-      title: 'heartbeat has given up, so an operator starts the service',
+      title: `${manager.title} has given up, so an operator starts the service`,
     });
   }
 }

@@ -2,7 +2,7 @@ import type { FindingId } from '../own-cluster/audit/catalogue.ts';
 import type { EventKind } from '../results/events/event-kinds.ts';
 import { movesOf, overlapsOf } from '../results/cluster/overlaps.ts';
 import type { RunRecord, HoldingPeriod } from '../results/record.ts';
-import { isPrimary, reachesData, runningServers } from '../results/state/cluster-state.ts';
+import { isPrimary, runningServers } from '../results/state/cluster-state.ts';
 import { periodsOf } from '../explain/history/history.ts';
 import { runOf } from '../explain/evidence/run.ts';
 import { lockCauseOf } from '../explain/harms/lost-lock.ts';
@@ -10,6 +10,7 @@ import { lossCauseOf } from '../explain/harms/lost-writes.ts';
 import { outagesOf } from '../explain/outages.ts';
 import { fencingsInReturn } from '../results/events/mutual-fencing.ts';
 import { isCrash } from '../results/events/fault-effects.ts';
+import { needsForce } from '../software/drbd/replica.ts';
 
 /** A working cluster reacts to a failure within this time of detecting it. */
 const reactionMs = 10_000;
@@ -192,12 +193,9 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
   'async-replication': ({ loss }) => loss?.id === 'async-replication' && loss.because,
   'stale-takeover': tookOverStale,
   'handler-never-called': tookOverStale,
-  // Only a disk marked Outdated or Inconsistent proves this finding, because DRBD promotes other old replicas
-  // without force.
   'forced-promotion': ({ stale }) =>
-    Object.values(stale?.server?.replicas ?? {}).some(({ volumes }) =>
-      Object.values(volumes).some(({ disk }) => disk === 'Outdated' || disk === 'Inconsistent'),
-    ) && `${stale?.node ?? ''} was promoted by force with old data`,
+    Object.values(stale?.server?.replicas ?? {}).some(needsForce) &&
+    `${stale?.node ?? ''} was promoted by force with old data`,
   'boots-alone': bootedAlone,
   'ignores-quorum': bootedAlone,
   'policy-without-handler': ({ isStranded, during }, about) =>
@@ -211,7 +209,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
       ({ fromMs, toMs, state }) =>
         toMs - fromMs > reactionMs &&
         runningServers(state, ({ replicas }) =>
-          Object.values(replicas).some((each) => each.primary && !reachesData(each)),
+          Object.values(replicas).some((each) => each.primary && !each.reachesData),
         ).length > 0,
     ) &&
     'a server without data kept the service',

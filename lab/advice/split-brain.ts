@@ -2,7 +2,6 @@ import { runOf } from '../explain/evidence/run.ts';
 import { serverAt } from '../explain/evidence/states.ts';
 import type { Advice } from '../results/advice.ts';
 import type { RunRecord } from '../results/record.ts';
-import { safeguardsOf } from '../software/safeguards.ts';
 import { confirmedFindings } from './confirmed-findings.ts';
 import { factsOf } from './finding-evidence.ts';
 
@@ -23,11 +22,13 @@ export function splitBrainAdvice(record: RunRecord): Advice | undefined {
   if (confirmedFindings(record).some(({ id }) => idsWithSameAdvice.test(id))) return undefined;
   // Give no advice on pacemaker-nfs itself, because the advice would be to switch to it.
   if (twin === undefined && record.stack === 'pacemaker-nfs') return undefined;
-  const safeguards = (twin && safeguardsOf[record.cluster.manager]) ?? builtInSafeguards;
-  if (split !== undefined) return wasFencingTried ? undefined : safeguards.twoActive;
+  const { remedies } = runOf(record).manager;
+  const against = (harm: keyof typeof builtInRemedies): Advice | undefined =>
+    remedies[harm] && (twin === undefined ? builtInRemedies[harm] : remedies[harm]);
+  if (split !== undefined) return wasFencingTried ? undefined : against('twoActive');
   if (stale === undefined) return undefined;
   const hasPolicy = (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care';
-  return hasPolicy || (twin !== undefined && stale.bootedWithoutPeer) ? undefined : safeguards.oldData;
+  return hasPolicy || (twin !== undefined && stale.bootedWithoutPeer) ? undefined : against('oldData');
 }
 
 /**
@@ -41,7 +42,8 @@ const isFrozenUnderSbd = (record: RunRecord): boolean =>
       kind === 'fence-confirmed' && serverAt(runOf(record), subject, atMs)?.power === 'frozen',
   );
 
-const builtInSafeguards = {
+/** A built-in stack has no files to change, but there is one that has these remedies. */
+const builtInRemedies = {
   twoActive: { change: 'Fencing prevents two active servers: --stack pacemaker-nfs' },
   oldData: { change: 'A fencing policy in DRBD prevents a takeover with old data: --stack pacemaker-nfs' },
 };

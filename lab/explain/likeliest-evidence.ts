@@ -1,13 +1,13 @@
 // Where lab knows no cause, it still shows what differs most from the healthy cluster. That is never a "because".
 import { highest } from '../results/figures.ts';
 import type { Quote } from '../software/log-lines.ts';
-import { isPacemakerOrCorosync } from '../software/pacemaker/log.ts';
 import type { Cause } from './divide-stall.ts';
 import { inspectionsDuring } from './evidence/inspections.ts';
 import { obstaclesIn } from './evidence/obstacles.ts';
 import type { Stall } from './evidence/stall.ts';
 import { lengthOf, servingAt, type Span } from './evidence/states.ts';
 import { tellingLines, type Mystery } from './evidence/telling-lines.ts';
+import { repeatsOthers } from '../software/trouble.ts';
 
 export interface Evidence {
   /** A difference that stands in the way of the service, as a clause. */
@@ -65,9 +65,9 @@ function obstacleIn({ server, fromMs, toMs }: Mystery, stall: Stall): string | u
     : obstaclesIn({ stall, inspection, server })[0];
 }
 
-/** The lines of another server, or of Pacemaker, are too likely to be mere consequences. */
+/** The lines of another server, or of a program that repeats others, are too likely to be mere consequences. */
 function lineOn(mystery: Mystery, stall: Stall): Quote | undefined {
   return tellingLines(stall, mystery).find(
-    ({ node, program }) => node === (mystery.server ?? node) && !isPacemakerOrCorosync(program),
+    ({ node, program }) => node === (mystery.server ?? node) && !repeatsOthers(program),
   );
 }

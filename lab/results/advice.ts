@@ -45,12 +45,3 @@ export function forPhase(advice: Advice | undefined, effect: string): StoredAdvi
   const { change, risk = '', source = '' } = advice;
   return [{ change: `${change}: ${effect}`, risk, source }];
 }
-
-/** What protects a cluster with a given manager against each of the usual harms. */
-export interface Safeguards {
-  twoActive: Advice;
-  /** A takeover with a replica that is not up to date. */
-  oldData: Advice;
-  /** A server keeps the service although its clients cannot reach it. */
-  lostClients: Advice;
-}

@@ -1,11 +1,10 @@
 import { reasonOf, reasonsIn } from './log-lines.ts';
 import type { LogLine } from './syslog.ts';
-import { reportsTrouble } from './trouble.ts';
+import { reportsTrouble, repeatsOthers } from './trouble.ts';
 import { scriptBegunIn } from './heartbeat/log.ts';
 import { failedUnitIn } from './linux/log.ts';
 import {
   isNormalProbeResult,
-  isPacemakerOrCorosync,
   isResultFor,
   probedResourceIn,
   reportsNoQuorum,
@@ -38,7 +37,7 @@ export function quotesOfStart(lines: readonly LogLine[], resource: string | unde
   const reasons = last.length > 0 ? last.map(reasonOf) : reasonsIn(relevant, Infinity, resource);
   const hasAgentMessage = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
   return reasons
-    .filter(({ program }) => !hasAgentMessage || !isPacemakerOrCorosync(program))
+    .filter(({ program }) => !hasAgentMessage || !repeatsOthers(program))
     .filter(({ text }, n, all) => !all.slice(0, n).some((earlier) => text.includes(earlier.text)))
     .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);
 }

@@ -20,6 +20,9 @@ function anyOf(...patterns: RegExp[]): RegExp {
 export const isFromManager = ({ text }: Pick<LogLine, 'text'>): boolean =>
   wordings.some(({ managerLine }) => managerLine?.test(text));
 
+export const repeatsOthers = (program: string): boolean =>
+  wordings.some((each) => each.repeatsOthers?.test(program));
+
 export function reportsTrouble({ text }: Pick<LogLine, 'text'>): boolean {
   // A line may begin with the id of a resource or the path of a log file, which may have any word.
   return trouble.test(text.replace(/^(?:\S+\(\S+\)|\/\S+): /, '')) && !noise.test(text);

@@ -14,6 +14,8 @@ export interface Wording {
   topics?: Record<string, RegExp>;
   /** Matches the lines of a cluster manager itself, as opposed to those of its agents. */
   managerLine?: RegExp;
+  /** Matches the names of its daemons, if the problems that they log mostly follow from those of others. */
+  repeatsOthers?: RegExp;
   /** Problems that have none of the usual words, such as "error". Case is ignored. */
   trouble?: RegExp[];
   /** Lines that healthy clusters log too, or that only repeat an event or another line. Case is ignored. */

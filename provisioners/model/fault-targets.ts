@@ -2,30 +2,16 @@ import type { FaultTargets, OperatorCommand } from '../../lab/stack/fault-target
 import { iscsiPort } from '../parts/iscsi/iscsi-initiator.ts';
 import type { ClusterModel } from './cluster-model.ts';
 import { drbdSilenceMs } from '../../lab/software/drbd/timers.ts';
+import { statusCommand } from './drbd/replica-status.ts';
+import { repairsOf } from './drbd/repairs.ts';
 
 export function commandOn(node: string, title: string, command: string): OperatorCommand {
   return { node, title, command };
 }
 
-/**
- * Ends the split brain of a further DRBD resource. Its service may have settled on either server, so
- * whichever is secondary discards its changes.
- */
-function discardOnSecondary(resource: string, nodes: readonly string[]): OperatorCommand[] {
-  const is = (what: string, pattern: string): string => `drbdadm ${what} ${resource} | grep -qE '${pattern}'`;
-  const discard = `if ${is('role', '^Secondary')} && ! ${is('cstate', '^Connected|Sync')}; then drbdadm disconnect ${resource} || :; drbdadm connect --discard-my-data ${resource}; fi`;
-  const connect = `! ${is('cstate', 'StandAlone')} || drbdadm connect ${resource}`;
-  return [
-    ...nodes.map((node) =>
-      commandOn(node, `${node} discards its changes to ${resource}, if it is secondary`, discard),
-    ),
-    ...nodes.map((node) => commandOn(node, `${node} connects ${resource} again`, connect)),
-  ];
-}
-
 export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterModel): FaultTargets {
   const [volume] = volumes;
-  const { resource = '', drbdPort = iscsiPort, dataDisk = sharedDisk?.dataDisk ?? '' } = volume ?? {};
+  const { drbdPort = iscsiPort, dataDisk = sharedDisk?.dataDisk ?? '' } = volume ?? {};
   const silenceMs = volume === undefined ? 0 : (volume.silenceMs ?? drbdSilenceMs);
   const [{ network, mountPoint, clients }] = services;
   const { attach } = clients;
@@ -36,11 +22,6 @@ export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterMod
         .filter(({ minor }) => minor === each.minors[0])
         .map((own) => [each.mountPoint, own.dataDisk] as const),
     );
-  const otherResources = [...new Set(volumes.map((each) => each.resource))].slice(1);
-  const attachDisks =
-    volumes.length < 2
-      ? `drbdadm attach ${resource}`
-      : `for minor in $(awk -F: '/ ds:Diskless/ { print $1 }' /proc/drbd); do drbdadm attach minor-$minor || exit; done`;
   return {
     ...manager.targets,
     ...(sharedDisk && { sharedDisk: sharedDisk.node }),
@@ -51,25 +32,10 @@ export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterMod
       mountPoint,
       backingDisk: dataDisk,
       ...(otherDisks.length > 0 && { otherDisks: Object.fromEntries(otherDisks) }),
-      stateCommand: 'cat /proc/drbd',
+      stateCommand: statusCommand,
       silenceMs,
       waitsForFencing: volume?.waitsForFencing,
-      reattach: (node) => commandOn(node, `${node} reattaches its disk`, attachDisks),
-      // DRBD 8.4 User's Guide, "Manual split brain recovery". The survivor is reconnected only if it is
-      // StandAlone.
-      discard: (victim, survivor) => [
-        ...otherResources.flatMap((each) => discardOnSecondary(each, [victim, survivor])),
-        commandOn(
-          victim,
-          `${victim} discards its changes`,
-          `drbdadm secondary ${resource} && { drbdadm disconnect ${resource} || :; } && drbdadm connect --discard-my-data ${resource}`,
-        ),
-        commandOn(
-          survivor,
-          `${survivor} connects again`,
-          `! grep -q 'cs:StandAlone' /proc/drbd || drbdadm connect ${resource}`,
-        ),
-      ],
+      ...repairsOf(volumes),
     },
     ...(attach && {
       clientReturns: (client: string) => ({

@@ -3,9 +3,9 @@ import type { ReadBackResult } from '../../lab/stack.ts';
 import { LabError, messageOf } from '../../lab/util/errors.ts';
 import { guestScript } from '../../lab/util/programs/guest-program.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
-import { parseProcDrbd } from '../parts/cluster/drbd.ts';
 import type { Reachable, ReplicaReader } from './cluster-model.ts';
 import { serverNames } from './server-state.ts';
+import { replicaStatusOf, statusCommand, untilReplicated } from './drbd/replica-status.ts';
 
 export type FileContents = ReadBackResult['texts'];
 
@@ -76,7 +76,7 @@ export function replicaFileReader(
 
 /**
  * Returns a function that reads the writers' records from every replica's backing file, bypassing the
- * service's caches. `cutOff` marks a replica that is not UpToDate. Errors in reading one are ignored: its
+ * service's caches. `cutOff` marks a replica that is not current. Errors in reading one are ignored: its
  * server may be off or resyncing.
  * @param script returns the script that `runOnReplicaCopy` runs, which prints a line of base64 for each
  *   writer
@@ -88,11 +88,11 @@ export function replicaReader(
   return async (lab, active, writers, signal) => {
     const { minor } = replica;
     const readState = async (): Promise<string> =>
-      (await lab.machine(active).exec('cat /proc/drbd', { timeoutMs: 60_000, signal })).stdout;
-    const state = minor === undefined ? undefined : parseProcDrbd(await readState(), minor);
-    const { disk = 'UpToDate', peerDisk = 'UpToDate' } = state ?? {};
+      (await lab.machine(active).exec(statusCommand, { timeoutMs: 60_000, signal })).stdout;
+    const status = minor === undefined ? undefined : replicaStatusOf(await readState(), { minor });
+    const { isCurrent = true, isPeerCurrent = true } = status ?? {};
     const read = async (node: string): Promise<FileContents | string> => {
-      const cutOff = (node === active ? disk : peerDisk) !== 'UpToDate';
+      const cutOff = !(node === active ? isCurrent : isPeerCurrent);
       try {
         const printed = await runOnReplicaCopy(lab, node, replica, script(writers), signal);
         return parseEncoded(printed, `replica ${node}`, writers).map((text) => ({ ...text, cutOff }));
@@ -115,13 +115,6 @@ export function errorOutputOf(error: unknown): string {
   const [command = '', ...printed] = messageOf(error).split('\n');
   return printed.length === 0 ? command : printed.join(' ');
 }
-
-/**
- * Waits until DRBD has no pending requests, because with protocols A and B, writes may still be on their way
- * to the standby.
- */
-const untilReplicated =
-  "for _ in $(seq 100); do grep -A1 ' cs:Connected ' /proc/drbd | grep -q ' pe:[1-9]' || break; sleep 0.1; done";
 
 /**
  * Runs `work` while the active server's file system is frozen, which leaves nothing in its journal. A timer

@@ -2,9 +2,9 @@ import { serversOf } from '../../lab/machines/topology.ts';
 import { problemsOf } from '../../lab/results/cluster/health.ts';
 import type { Health, Stack } from '../../lab/stack.ts';
 import { messageOf } from '../../lab/util/errors.ts';
-import { describeDrbd, drbdProblems, parseProcDrbd } from '../parts/cluster/drbd.ts';
 import type { Manager, Reachable, Reading, ServiceModel, Volume, ClusterModel } from './cluster-model.ts';
 import { condition, conditionFromProblems } from '../parts/guest/conditions.ts';
+import { replicaStatusOf, statusCommand } from './drbd/replica-status.ts';
 
 export type Output = (name: string) => string;
 export type Answer = { server: string } & ({ output: Output } | { error: string });
@@ -30,7 +30,7 @@ export function othersThan(server: string, servers: readonly string[]): string[]
 }
 
 /**
- * Runs the given commands and `cat /proc/drbd` on each server, as one script. If that fails, the server's
+ * Runs the given commands on each server, and asks for its replicas, in one script. If that fails, the server's
  * answer has `error`.
  */
 export async function queryServers(
@@ -42,7 +42,7 @@ export async function queryServers(
   return await Promise.all(
     servers.map(async (server) => {
       const commands = new Map(readingsOf(server).flatMap((each) => Object.entries(each.commands)));
-      commands.set('drbd', 'cat /proc/drbd');
+      commands.set('drbd', statusCommand);
       const script = [...commands]
         .map(([name, command]) => `echo '=== ${name}'; ${command} 2>&1 || :`)
         .join('; ');
@@ -65,7 +65,7 @@ function sectionOf(text: string, name: string): string {
 
 /**
  * A server is `active` with all parts, and `idle` with only those allowed on a standby. An idle server may be
- * Primary, as DRBD can allow two primaries.
+ * primary, as a replication can allow two primaries.
  */
 function serviceStateOf(
   { parts, minors }: ServiceModel,
@@ -75,11 +75,11 @@ function serviceStateOf(
     const state = part.read(output);
     return state === undefined ? [] : [{ ...state, allowedOnStandby: part.allowedOnStandby === true }];
   });
-  const roles = minors.map((minor) => parseProcDrbd(output('drbd'), minor)?.role ?? 'unconfigured');
+  const replicas = minors.map((minor) => replicaStatusOf(output('drbd'), { minor }));
   return {
-    active: seen.every(({ here }) => here) && roles.every((role) => role === 'Primary'),
+    active: seen.every(({ here }) => here) && replicas.every(({ isPrimary }) => isPrimary),
     idle: seen.every(({ here, allowedOnStandby }) => allowedOnStandby || !here),
-    found: [...seen.map(({ found }) => found), ...roles.map((role) => `DRBD ${role}`)].join(', '),
+    found: [...seen.map(({ found }) => found), ...replicas.map(({ role }) => role)].join(', '),
   };
 }
 
@@ -94,10 +94,7 @@ export async function activeServers(lab: Reachable, service: ServiceModel): Prom
   return activeAmong(await queryServers(lab, serverNames(lab, service), () => service.parts), service);
 }
 
-/**
- * Returns the state of a server's replicas. `stuck` means StandAlone, which lasts until an operator resolves
- * the split brain.
- */
+/** Returns the state of a server's replicas. `stuck` means that only an operator can reconnect them. */
 function replicasOn(
   lab: Reachable,
   volumes: readonly Volume[],
@@ -106,18 +103,18 @@ function replicasOn(
 ): { found: string; problems: string[]; stuck: boolean } {
   const states = volumes
     .filter((volume) => serverNames(lab, volume).includes(server))
-    .map((volume) => ({
-      drbd: parseProcDrbd(output('drbd'), volume.minor),
-      peer: othersThan(server, serverNames(lab, volume)).join(', '),
-    }));
+    .map((volume) => {
+      const peer = othersThan(server, serverNames(lab, volume)).join(', ');
+      return replicaStatusOf(output('drbd'), volume, server, peer);
+    });
   return {
-    found: states.map(({ drbd }) => describeDrbd(drbd)).join(', ') || 'no replica',
-    problems: states.flatMap(({ drbd, peer }) => drbdProblems(drbd, server, peer)),
-    stuck: states.some(({ drbd }) => drbd?.connection === 'StandAlone'),
+    found: states.map(({ found }) => found).join(', ') || 'no replica',
+    problems: states.flatMap(({ problems }) => problems),
+    stuck: states.some(({ needsOperator }) => needsOperator),
   };
 }
 
-/** Checks that all replicas are connected and up to date or, without DRBD, that all servers are members. */
+/** Checks that all replicas are connected and up to date or, without replicas, that all servers are members. */
 export async function redundant(lab: Reachable, model: ClusterModel): ReturnType<Stack['redundant']> {
   const { manager, volumes } = model;
   if (volumes.length === 0) return await allMembers(lab, manager);

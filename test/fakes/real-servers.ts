@@ -13,6 +13,7 @@ import { notableLines } from '../../lab/software/run-logs.ts';
 import { addressAsReplica, addressWatch } from '../../lab/stack/address-watch.ts';
 import { exampleMeasurement } from '../fixtures/measurement.ts';
 import { stalledRun } from './stalled-run.ts';
+import { unknownManager } from '../../lab/software/unknown-manager.ts';
 
 export const serviceAddress = '10.0.0.50';
 /** lab begins to follow the servers at this time. */
@@ -76,12 +77,12 @@ export function measuredRun(
 ): RunRecord {
   const { events: fromJournals, logs } = readJournals(servers, logged);
   const events = [...fromJournals, ...seen].sort((a, b) => a.atMs - b.atMs);
-  const { manager = 'other', timers: settings = {} } = servers[0] ?? {};
+  const { manager = unknownManager, timers: settings = {} } = servers[0] ?? {};
   const detectionMs = detectionMsOf(settings);
   const stalls = [{ startMs: 10_000, endMs: 50_000 }];
   const evidence = { manager, knowsDetection: detectionMs !== null, settings, events, stalls };
   const takeovers = describeTakeovers(['s1', 's2'], evidence);
   const base = stalledRun([]);
-  const cluster = { ...base.cluster, manager, detectionMs, takeovers };
+  const cluster = { ...base.cluster, manager: manager.name, detectionMs, takeovers };
   return { ...base, twin: undefined, measurement: exampleMeasurement(), settings, cluster, events, logs };
 }

@@ -21,7 +21,7 @@ export const mayImport: Readonly<Record<string, string>> = {
   'lab/util': '',
   'lab/results': 'lab/util',
   'lab/results/state': 'lab/results lab/util',
-  'lab/software': 'lab/results lab/stack lab/stack.ts lab/util',
+  'lab/software': 'lab/results lab/results/state lab/stack lab/stack.ts lab/util',
   'lab/explain': 'lab/results lab/results/state lab/software lab/util',
   'lab/advice': 'lab/explain lab/own-cluster/audit lab/results lab/results/state lab/software lab/util',
   'lab/machines': 'lab/util',
@@ -52,7 +52,7 @@ export const mayImport: Readonly<Record<string, string>> = {
     'lab/own-cluster/audit lab/own-cluster/patch lab/own-cluster lab/software ' +
     'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   scenarios:
-    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/results/state lab/util',
+    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/software lab/stack lab/results/state lab/util',
   'lab/faults': 'lab/machines/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
   'lab/checks': 'lab/check.ts lab/explain lab/results lab/results/state lab/util',
   'lab/run/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',

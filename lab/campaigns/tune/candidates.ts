@@ -4,11 +4,11 @@ import { newValue, type Advice } from '../../results/advice.ts';
 import { phaseLabel } from '../../results/phases.ts';
 import type { RunRecord } from '../../results/record.ts';
 import type { Goal } from '../../results/tuning.ts';
-import { quickerDrbd } from '../../software/drbd/advice.ts';
 import { shorterGrace } from '../../software/nfs/advice.ts';
-import { shorterOperations } from '../../software/pacemaker/advice.ts';
 import { distinctBy } from '../../util/distinct-by.ts';
 import type { Change } from './subject.ts';
+import { managerNamed } from '../../software/managers.ts';
+import { replicationIn } from '../../software/replications.ts';
 
 /** A phase that is shorter than this is not worth a change. */
 const notableSeconds = 1;
@@ -72,12 +72,11 @@ export function offersAfter(records: readonly RunRecord[]): Advice[] {
     // What remains of the wait for fencing keeps the data safe.
     .filter(({ phase }) => phase !== phaseLabel('fence'))
     .map(({ advice }) => advice);
-  const hasPacemaker = records.some(({ cluster }) => cluster.manager === 'pacemaker');
-  const hasDrbd = records.some(({ events }) => events.some(({ kind }) => kind === 'replication-lost'));
+  const lostPeers = records.flatMap(({ events }) => events.filter(({ kind }) => kind === 'replication-lost'));
   const offers = [
     ...savings,
-    ...(hasPacemaker ? [shorterOperations] : []),
-    ...(hasDrbd ? [quickerDrbd] : []),
-  ];
+    ...records.flatMap(({ cluster }) => managerNamed(cluster.manager).remedies.hangingOperation ?? []),
+    replicationIn(lostPeers).remedies.lostPeer ?? [],
+  ].flat();
   return distinctBy(offers, ({ setting, change }) => setting?.name ?? change);
 }

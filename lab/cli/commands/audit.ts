@@ -17,6 +17,8 @@ import { setOption } from '../options.ts';
 import { print, printJson } from '../output.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { stacks } from '../registry.ts';
+import { managerOf } from '../../own-cluster/resources.ts';
+import { managerNamed } from '../../software/managers.ts';
 
 export const examples: Examples = [
   ['lab audit ./my-cluster', 'files of one or both servers, see docs/own-clusters.md'],
@@ -70,7 +72,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         const [configuration] = opened.cluster.configurations;
         const report = {
           understood: clusterSummary(opened.cluster, first),
-          manager: configuration.cib === undefined ? 'heartbeat' : 'Pacemaker',
+          manager: managerNamed(managerOf(configuration)).title,
           consequences: failureOutcomes(configuration, first, findings),
           election: electionOutcomes(opened.cluster),
           findings,

@@ -44,12 +44,9 @@ function actionBegunBy(begun: TimelineEvent, run: Run): Action | undefined {
   return isLastScript(action, run) ? { ...action, toMs: atMs, end: begun } : action;
 }
 
-/**
- * heartbeat reports the success of a script only if that is an OCF agent. Otherwise its next step is taken as
- * the end.
- */
-function endsOf({ node, subject }: TimelineEvent, { cluster }: Run): Pattern[] {
-  if (cluster.manager !== 'heartbeat')
+/** If the manager does not log the end of each action, its next step is taken as the end. */
+function endsOf({ node, subject }: TimelineEvent, { manager }: Run): Pattern[] {
+  if (manager.logsOfResources !== 'begin')
     return [{ node, subject, kind: ['resource-started', 'resource-stopped', 'resource-failed'] }];
   return [
     { node, resource: subject, shows: ['script-failed', 'script-succeeded'] },
@@ -58,14 +55,11 @@ function endsOf({ node, subject }: TimelineEvent, { cluster }: Run): Pattern[] {
   ];
 }
 
-/**
- * heartbeat does not log the end of its last script. If that script has had its effect, its length is not
- * known.
- */
+/** No step follows the last script of such a manager. If that script has had its effect, its length is not known. */
 function isLastScript({ server, toMs, isStop, begun, end, hasFailed }: Action, run: Run): boolean {
   const state = serverAt(run, server, toMs);
   const isEndKnown = hasFailed || end?.kind === begun.kind || end?.shows === 'script-succeeded';
-  if (run.cluster.manager !== 'heartbeat' || isEndKnown || state === undefined) return false;
+  if (run.manager.logsOfResources !== 'begin' || isEndKnown || state === undefined) return false;
   return isStop ? !isPrimary(state) : state.serves;
 }
 

@@ -1,4 +1,5 @@
-import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { type TimelineEvent, isFromReplica } from '../../results/events/timeline.ts';
+import { replicaShows } from '../../software/replications.ts';
 
 interface WithEvents {
   /** In order of time. */
@@ -83,12 +84,12 @@ export const repairOrCommand: Pattern = { source: 'lab', kind: ['fault-lifted', 
 export const managerActivity: Pattern = ({ source, kind }) =>
   source === 'cluster' && kind !== 'log' && !kind.startsWith('link-');
 
-/** Matches a real promotion. DRBD also reports the role that it has when lab begins to watch it. */
-export const promotion: Pattern = ({ kind, drbd, shows }) =>
-  kind === 'promoted' && drbd?.['change'] !== 'exists' && shows !== 'as-found';
+/** Matches a real promotion. A server also reports the role that it has when lab begins to watch it. */
+export const promotion: Pattern = (event) =>
+  event.kind === 'promoted' && event.shows !== 'as-found' && !replicaShows(event, 'initial-state');
 
-/** Without DRBD, the mount of a shared disk, or else the service address, stands in for a promotion. */
-export const hasDrbd = ({ events }: WithEvents): boolean => events.some(({ source }) => source === 'drbd');
+/** Without replicas, the mount of a shared disk, or else the service address, stands in for a promotion. */
+export const hasReplicaEvents = ({ events }: WithEvents): boolean => events.some(isFromReplica);
 
 /**
  * Returns when an action of the scenario began. An `order` marks the end of a command, and a `step` with the

@@ -60,7 +60,7 @@ export function notKnownAt(now: OutageInspection, healthy: Inspection, run: Run)
     answers: pacemaker,
     reasons: notKnown?.pacemaker,
   });
-  const asked = isOlder && run.cluster.manager === 'pacemaker' ? pacemakerTopics : [];
+  const asked = isOlder ? run.manager.clusterTopics : [];
   return [...notKnownOf(undefined, clusterOf(now), clusterOf(healthy), asked), ...ofMachines];
 }
 

@@ -2,12 +2,13 @@ import type { Inspection, OutageInspection } from '../../results/cluster/inspect
 import { mayBlock } from './firewall.ts';
 import { addressesOf, differencesAt, isOnEveryServer, type Difference } from './inspections.ts';
 import type { Stall } from './stall.ts';
+import { isReplicatedDevice } from '../../software/replications.ts';
 
 /** Returns the mount points of the file systems that move with a service. */
 export function serviceMountPoints(healthy: Inspection): string[] {
   return Object.values(healthy.machines)
     .flatMap(({ mount = [] }) => mount)
-    .filter((line) => line.startsWith('/dev/drbd') || !isOnEveryServer(line, 'mount', healthy))
+    .filter((line) => isReplicatedDevice(line) || !isOnEveryServer(line, 'mount', healthy))
     .map((line) => line.split(' ')[1] ?? '')
     .filter((path) => !/^\/(?:boot\b.*)?$/.test(path));
 }

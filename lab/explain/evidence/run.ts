@@ -5,12 +5,18 @@ import { historyOf, type StateChange } from '../history/history.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { withoutUndatedFailures, withTimeLimits } from '../../software/pacemaker/failures.ts';
 import { withMachineNames } from '../../software/pacemaker/log.ts';
+import type { ManagerProgram } from '../../software/manager-program.ts';
+import { managerNamed } from '../../software/managers.ts';
+import type { ReplicationProgram } from '../../software/replication-program.ts';
+import { replicationIn } from '../../software/replications.ts';
 
 /** The facts of a run that an explanation may use. */
 export interface Run extends Pick<
   RunRecord,
   'settings' | 'twin' | 'clients' | 'cluster' | 'inspections' | 'measurement' | 'healthyLogs'
 > {
+  manager: ManagerProgram;
+  replication: ReplicationProgram;
   /** The events and the additional log lines, in order of time. */
   events: readonly TimelineEvent[];
   history: readonly StateChange[];
@@ -43,5 +49,17 @@ function buildRun(record: RunRecord, foreign: readonly string[]): Run {
     (a, b) => a.atMs - b.atMs,
   );
   const history = historyOf(foreign.length === 0 ? record : { events: record.events.filter(isOwn) });
-  return { settings, twin, clients, cluster, inspections, measurement, healthyLogs, events, history };
+  const programs = { manager: managerNamed(cluster.manager), replication: replicationIn(record.events) };
+  return {
+    settings,
+    twin,
+    clients,
+    cluster,
+    inspections,
+    measurement,
+    healthyLogs,
+    ...programs,
+    events,
+    history,
+  };
 }

@@ -70,11 +70,11 @@ export function spansWhere(stall: Run & Period, test: (state: ClusterState) => b
 }
 
 /**
- * Returns true while the cluster manager starts or stops something. heartbeat does not log the end of its
- * last script.
+ * Returns true while the cluster manager starts or stops something. If it logs only the beginning of each
+ * action, the last one is over when the server serves.
  */
-export function isBusy({ cluster }: Run, state: ClusterState): boolean {
-  const isFinished = (server: ServerState): boolean => cluster.manager === 'heartbeat' && server.serves;
+export function isBusy({ manager }: Run, state: ClusterState): boolean {
+  const isFinished = (server: ServerState): boolean => manager.logsOfResources === 'begin' && server.serves;
   return runningServers(state, (server) => server.busy.length > 0 && !isFinished(server)).length > 0;
 }
 

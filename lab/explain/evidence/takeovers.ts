@@ -1,7 +1,16 @@
-import type { ClusterFacts, Step, StepEnd, TakeoverSteps } from '../../results/cluster/cluster-facts.ts';
+import type { Step, StepEnd, TakeoverSteps } from '../../results/cluster/cluster-facts.ts';
 import { isPrimary } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
-import { before, between, hasDrbd, longWaitMs, matches, nextMs, promotion, type Pattern } from './events.ts';
+import {
+  before,
+  between,
+  hasReplicaEvents,
+  longWaitMs,
+  matches,
+  nextMs,
+  promotion,
+  type Pattern,
+} from './events.ts';
 import { clockErrorMs, during, type Stall } from './stall.ts';
 import { nextDownMs, serverAt, stateAt, type Span } from './states.ts';
 
@@ -97,7 +106,7 @@ function unansweredDeath(stall: Stall, [first]: readonly TimelineEvent[]): Timel
 }
 
 function isRolledBack(stall: Stall, { to, last }: Attempt, next: TimelineEvent): boolean {
-  // Without DRBD, one line is both the address and its stand-in for a promotion.
+  // Without replicas, one line is both the address and its stand-in for a promotion.
   if (next.atMs === last.atMs) return false;
   const was = serverAt(stall, to, last.atMs + 0.001);
   const is = serverAt(stall, to, next.atMs);
@@ -119,18 +128,16 @@ function causeOf(stall: Stall, to: string, lead: Span): TakeoverSteps['cause'] {
     nextDownMs(stall, stall.holder ?? '', lead.fromMs - longWaitMs) < (firstSign?.atMs ?? 0);
   if (firstSign?.kind === 'peer-dead' && isHolderDown) return 'node-lost';
   const release = happened(releaseSigns).findLast(({ node }) => node !== to);
-  // A backup of keepalived that hears of a release takes over within one advertisement, a quarter of the
-  // detection time.
+  const { handoverShare, detectionEndsWith } = stall.manager;
   const handoverMs =
-    stall.cluster.manager === 'keepalived' ? (stall.cluster.detectionMs ?? Infinity) / 4 : Infinity;
+    handoverShare === undefined ? Infinity : handoverShare * (stall.cluster.detectionMs ?? Infinity);
   // keepalived 1 then waits for one more advertisement before it enters the state of master.
   const decidedMs = happened({ shows: 'master-to-be', node: to }).at(-1)?.atMs ?? lead.toMs;
   if (release !== undefined && decidedMs - release.atMs <= handoverMs) return 'planned';
   const isDeclaredDead =
     before(stall, lead.toMs + clockErrorMs, { kind: ['peer-dead', 'peer-active'], node: to })?.kind ===
     'peer-dead';
-  // keepalived does not log that its peer has fallen silent.
-  return isDeclaredDead || stall.cluster.manager === 'keepalived' ? 'node-lost' : 'planned';
+  return isDeclaredDead || detectionEndsWith !== 'peer-dead' ? 'node-lost' : 'planned';
 }
 
 /**
@@ -159,12 +166,12 @@ function usualSteps(stall: Stall, cause: TakeoverSteps['cause'], node: string): 
 /** A shared disk is mounted instead of promoted, and a service without a disk only gets its address. */
 function promotionPhaseOf(stall: Stall): string {
   const standIn = before(stall, Infinity, { kind: 'promoted', source: 'kernel' });
-  if (standIn === undefined || hasDrbd(stall)) return 'promote';
+  if (standIn === undefined || hasReplicaEvents(stall)) return 'promote';
   return standIn.subject?.startsWith('/') === true ? 'mount' : 'address';
 }
 
 function stepsAfterLoss(stall: Stall, node: string): Step[] {
-  const setting = detectionSettingOf(stall.cluster);
+  const setting = detectionSettingOf(stall);
   const detect = {
     name: 'detect',
     ends: endsOn(node, ['peer-dead', 'became-master']),
@@ -174,17 +181,10 @@ function stepsAfterLoss(stall: Stall, node: string): Step[] {
   return isFenced ? [detect, { name: 'fence', ends: [{ kind: 'fence-confirmed' }] }] : [detect];
 }
 
-const detectionSettings = {
-  heartbeat: 'deadtime',
-  pacemaker: 'token',
-  keepalived: 'advert_int',
-  other: undefined,
-};
-
 /** Returns the name of the setting that determines when a silent server is declared dead. */
-function detectionSettingOf({ takeovers, manager }: ClusterFacts): string | undefined {
-  const described = takeovers.flatMap(({ steps }) => steps).find(({ name }) => name === 'detect');
-  return described?.setting ?? detectionSettings[manager];
+function detectionSettingOf({ cluster, manager }: Stall): string | undefined {
+  const described = cluster.takeovers.flatMap(({ steps }) => steps).find(({ name }) => name === 'detect');
+  return described?.setting ?? manager.heartbeats?.setting;
 }
 
 function releaseStep(stall: Stall, node: string): Step {

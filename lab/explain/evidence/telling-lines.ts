@@ -57,7 +57,7 @@ export function tellingLines(stall: Stall, { fromMs, toMs, server, names = [] }:
 
 /** An agent also complains when a probe finds its resource stopped, which is normal. */
 function isFromNormalProbe({ text, node, atMs }: TimelineEvent, stall: Stall): boolean {
-  if (stall.cluster.manager !== 'pacemaker' || !isAgentLine(text)) return false;
+  if (!stall.manager.probesResources || !isAgentLine(text)) return false;
   const isInAction = actionsOf(stall).some(
     (each) => each.server === node && each.fromMs <= atMs && atMs <= each.toMs,
   );

@@ -1,7 +1,7 @@
 import { independentReads, replicaWithLostWrites } from '../../results/clients/missing-writes.ts';
 import { splitsOf } from '../../results/cluster/overlaps.ts';
 import { hasLoss, type RunRecord } from '../../results/record.ts';
-import { isBehind } from '../../results/state/cluster-state.ts';
+import { isBehind, isConnected } from '../../results/state/cluster-state.ts';
 import { periodsOf, promotesOldData, type StateChange } from '../history/history.ts';
 import { runOf } from '../evidence/run.ts';
 import { settingOf } from '../evidence/settings.ts';
@@ -78,9 +78,7 @@ function takenOverWithOldData(record: RunRecord): LossCause | undefined {
     .slice(0, history.indexOf(promotion))
     .flatMap(({ state }) => state.servers[server] ?? []);
   const lastBoot = earlier.findLastIndex(({ power }) => power === 'booting');
-  const lastContact = earlier.findLastIndex(({ replicas }) =>
-    Object.values(replicas).some(({ connection }) => connection === 'Connected'),
-  );
+  const lastContact = earlier.findLastIndex(isConnected);
   const because = `${[...new Set(promotions.map(({ event }) => event.node))].join(' and then ')} took over with old data`;
   return { id: lastBoot > lastContact ? 'booted-alone' : 'stale-takeover', because, server, promotion };
 }

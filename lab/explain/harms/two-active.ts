@@ -9,7 +9,7 @@ import { addressesOf, differencesAt, inspectionsDuring } from '../evidence/inspe
 import { runOf, type Run } from '../evidence/run.ts';
 import { firstCause, type HarmCause } from './harm.ts';
 import { withoutRejectedMessage } from '../../software/heartbeat/log.ts';
-import { longerAdvertInterval, startupDelay } from '../../software/keepalived/advice.ts';
+import { knownManagers } from '../../software/managers.ts';
 
 export type TwoActiveCause = HarmCause<
   'firewall' | 'messages-rejected' | 'manager-killed' | 'booted-without-contact' | 'lost-contact'
@@ -56,16 +56,8 @@ export function twoActiveOf(record: RunRecord): TwoActive | undefined {
   return { ...overlap, cause };
 }
 
-/** How each cluster manager reaches its peer, by default. */
-const clusterTraffic = {
-  keepalived: { name: 'VRRP', protocols: ['vrrp', '112'], ports: [] },
-  heartbeat: { name: 'the heartbeats', protocols: ['udp', '17'], ports: [694] },
-  pacemaker: { name: 'the messages of Corosync', protocols: ['udp', '17'], ports: [5405] },
-  other: undefined,
-};
-
 function blockedByFirewall({ run, overlap, first, second }: Takeover): TwoActiveCause | undefined {
-  const traffic = clusterTraffic[run.cluster.manager];
+  const traffic = run.manager.heartbeats;
   const [inspection] = inspectionsDuring({ ...run, startMs: overlap.fromMs, endMs: overlap.toMs });
   if (traffic === undefined || inspection === undefined) return undefined;
   const [sources = [], own = []] = [first, second].map((server) => addressesOf(inspection.machines[server]));
@@ -92,7 +84,7 @@ function blockedByFirewall({ run, overlap, first, second }: Takeover): TwoActive
       return {
         id: 'firewall',
         server,
-        because: `a new firewall rule on ${server} blocks ${traffic.name} from ${first} (${rule.line})`,
+        because: `a new firewall rule on ${server} blocks ${traffic.title} from ${first} (${rule.line})`,
       };
   }
   return undefined;
@@ -122,7 +114,7 @@ function activeFaults({ run, decidedMs }: Takeover, servers: readonly string[]):
 }
 
 /** The programs that tell the peer that a server is alive. */
-const senders = ['heartbeat', 'corosync', 'keepalived'];
+const senders = knownManagers.flatMap(({ heartbeats }) => heartbeats?.sender ?? []);
 
 /** A cluster manager that is killed or stopped by a signal falls silent, and leaves its resources running. */
 function managerKilled(takeover: Takeover): TwoActiveCause | undefined {
@@ -167,19 +159,18 @@ function lostContact(takeover: Takeover): TwoActiveCause | undefined {
       event.atMs <= decidedMs &&
       was.servers[second]?.power === 'booting',
   );
-  const isKeepalived = run.cluster.manager === 'keepalived';
+  const { takeoverInPause, takeoverAtBoot } = run.manager.remedies;
   if (!hasJustBooted)
     return {
       id: 'lost-contact',
       server: second,
       because: `${second} did not hear ${first} during ${during}`,
-      remedy: isKeepalived && fault.effects?.power === 'frozen' ? longerAdvertInterval : undefined,
+      remedy: fault.effects?.power === 'frozen' ? takeoverInPause : undefined,
     };
-  const remedy = isKeepalived ? startupDelay : undefined;
   return {
     id: 'booted-without-contact',
     server: second,
     because: `${second} booted during ${during}, and did not hear ${first}`,
-    remedy,
+    remedy: takeoverAtBoot,
   };
 }

@@ -6,6 +6,7 @@ import {
   runningServers,
   type ClusterState,
   type ServerState,
+  isConnected,
 } from '../../results/state/cluster-state.ts';
 import { nextState } from './next-state.ts';
 
@@ -19,7 +20,7 @@ export interface StateChange {
 /** Checks and reports ask many times. */
 const histories = new WeakMap<RunRecord['events'], StateChange[]>();
 
-/** Returns every change of state in a run; none if its stack does not report the roles of DRBD. */
+/** Returns every change of state in a run; none if its stack does not report who is primary. */
 export function historyOf({ events }: Pick<RunRecord, 'events'>): readonly StateChange[] {
   return histories.getOrInsertComputed(events, changesIn);
 }
@@ -77,8 +78,5 @@ export function blindPeriods(periods: readonly Period[]): Period[] {
 export function promotesOldData({ event: { kind, node = '', atMs }, before }: StateChange): boolean {
   const server = before.servers[node];
   if (kind !== 'promoted' || server === undefined || !isBehind(server, atMs)) return false;
-  const connected = runningServers(before, ({ replicas }) =>
-    Object.values(replicas).some(({ connection }) => connection === 'Connected'),
-  );
-  return connected.every((name) => name === node);
+  return runningServers(before, isConnected).every((name) => name === node);
 }

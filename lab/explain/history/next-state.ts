@@ -1,15 +1,14 @@
-import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { type TimelineEvent, isFromReplica } from '../../results/events/timeline.ts';
 import {
   afterPowerLoss,
   hasFault,
-  hasUsableDisk,
-  isInSync,
   isPrimary,
   type ClusterState,
-  type ReplicaState,
   type ServerState,
 } from '../../results/state/cluster-state.ts';
 import { restarts, type FaultEffects } from '../../results/events/fault-effects.ts';
+import { healthyReplica, stoppedReplica, type ReplicaState } from '../../results/state/replica-state.ts';
+import { isReplicatedDevice, replicationIn } from '../../software/replications.ts';
 
 type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) => void;
 
@@ -21,7 +20,7 @@ export function nextState(before: ClusterState, event: TimelineEvent): ClusterSt
   const { kind, node = '', subject = '' } = event;
   const changeNode = changesToNode[kind];
   const changeSubject = changesToSubject[kind];
-  if (changeNode === undefined && changeSubject === undefined && !isVolumeEvent(event)) return before;
+  if (changeNode === undefined && changeSubject === undefined && !isReplicaEvent(event)) return before;
   // This runs for most events of a run, and structuredClone takes nearly three times as long as JSON.parse.
   const json = JSON.stringify(before);
   const state = JSON.parse(json) as ClusterState;
@@ -31,22 +30,22 @@ export function nextState(before: ClusterState, event: TimelineEvent): ClusterSt
   const subjectServer = serverNamed(subject);
   if (server === undefined && subjectServer === undefined) return before;
   if (server !== undefined && isFromMonitor(event)) markWatched(server);
-  if (server !== undefined && isVolumeEvent(event)) updateReplica(server, event);
+  if (server !== undefined && isReplicaEvent(event)) updateReplica(server, event);
   if (server !== undefined) changeNode?.(server, event, state);
   if (subjectServer !== undefined && subjectServer !== server) changeSubject?.(subjectServer, event, state);
   updateBehindSince(state, event.atMs);
   return JSON.stringify(state) === json ? before : state;
 }
 
-const isVolumeEvent = ({ source, kind }: TimelineEvent): boolean =>
-  source === 'drbd' || kind === 'promoted' || kind === 'demoted';
+const isReplicaEvent = (event: TimelineEvent): boolean =>
+  isFromReplica(event) || event.kind === 'promoted' || event.kind === 'demoted';
 
 /**
- * Events about addresses count too, because after a boot DRBD reports nothing until the cluster manager
+ * Events about addresses count too, because after a boot a replica reports nothing until the cluster manager
  * starts it.
  */
 const isFromMonitor = (event: TimelineEvent): boolean =>
-  isVolumeEvent(event) || (event.kind.startsWith('address-') && event.source === 'kernel');
+  isReplicaEvent(event) || (event.kind.startsWith('address-') && event.source === 'kernel');
 
 const hasPowerFault = ({ effects }: ServerState, power: FaultEffects['power']): boolean =>
   effects.some((each) => each.power === power);
@@ -61,7 +60,7 @@ function markWatched(server: ServerState): void {
 function losePower(server: ServerState, power: 'down' | 'booting' | 'unreachable'): void {
   Object.assign(server, afterPowerLoss(), { power });
   for (const replica of Object.values(server.replicas))
-    Object.assign(replica, { primary: false, connection: 'Off', volumes: {} });
+    Object.assign(replica, stoppedReplica(), { primary: false });
 }
 
 /** Records that the latest fault took the server down. */
@@ -162,10 +161,10 @@ const changesToNode: Partial<Record<string, Change>> = {
   'resource-stopped': markFinished,
   'resource-failed': markFinished,
   mounted: (server, { subject = '' }) => {
-    server.mounted ||= subject.startsWith('drbd');
+    server.mounted ||= isReplicatedDevice(subject);
   },
   unmounted: (server, { subject = '' }) => {
-    if (subject.startsWith('drbd')) Object.assign(server, { mounted: false, serves: false });
+    if (isReplicatedDevice(subject)) Object.assign(server, { mounted: false, serves: false });
   },
   'address-added': (server, { subject = '' }) => {
     server.addresses = [...without(server.addresses, subject), subject];
@@ -217,40 +216,16 @@ const changesToSubject: Partial<Record<string, Change>> = {
   },
 };
 
-function updateReplica(server: ServerState, { source, kind, subject = '', drbd = {} }: TimelineEvent): void {
+function updateReplica(server: ServerState, event: TimelineEvent): void {
+  const { kind, subject = '' } = event;
   if (server.power === 'down') return;
-  const { change, object, connection } = drbd;
   const known = Object.hasOwn(server.replicas, subject) ? server.replicas[subject] : undefined;
-  const replica: ReplicaState = known ?? {
-    primary: false,
-    connection: 'Connected',
-    volumes: {},
-    behindSinceMs: null,
-  };
+  const before = known ?? { primary: false, ...healthyReplica(), behindSinceMs: null };
+  const replica: ReplicaState = { ...before, ...replicationIn([event]).healthAfter(before, event) };
   server.replicas = { ...server.replicas, [subject]: replica };
   if (kind === 'promoted') Object.assign(server, { joining: null, started: true });
   if (kind === 'promoted' || kind === 'demoted') replica.primary = kind === 'promoted';
   if (kind === 'demoted' && !isPrimary(server)) server.serves = false;
-  // If the source is `kernel`, a shared disk was mounted or unmounted. It has no replication link, so it
-  // always counts as connected.
-  if (source === 'kernel') replica.connection = 'Connected';
-  if (object === 'connection')
-    replica.connection = change === 'destroy' ? 'Off' : (connection ?? replica.connection);
-  updateVolume(replica, drbd);
-}
-
-function updateVolume(replica: ReplicaState, drbd: NonNullable<TimelineEvent['drbd']>): void {
-  const { change, object, volume, disk, 'peer-disk': peerDisk, replication } = drbd;
-  if (volume === undefined || !/^\d+$/.test(volume)) return;
-  // DRBD detaches its disk whenever it is stopped. The data is intact, so reset the volume's state, as after
-  // a power loss.
-  if (change === 'destroy' && object === 'device') replica.volumes[volume] = {};
-  replica.volumes[volume] = {
-    ...replica.volumes[volume],
-    ...(disk !== undefined && { disk }),
-    ...(peerDisk !== undefined && { peerDisk }),
-    ...(replication !== undefined && { replication }),
-  };
 }
 
 /**
@@ -261,18 +236,12 @@ function updateBehindSince({ servers }: ClusterState, atMs: number): void {
   const all = Object.values(servers).flatMap(({ replicas }) => Object.entries(replicas));
   for (const [resource, replica] of all) {
     const primaries = all.flatMap(([name, each]) => (name === resource && each.primary ? [each] : []));
-    const isLeftOut = primaries.some((each) => each !== replica && each.connection !== 'Connected');
-    const isReplicating = Object.values(replica.volumes).some(
-      ({ replication }) => replication === 'Established',
-    );
-    // A server may not have noticed yet that its peer has disconnected, so the peer must report `Connected`
-    // too.
-    const hasPeer = all.some(
-      ([name, each]) => name === resource && each !== replica && each.connection === 'Connected',
-    );
+    const isLeftOut = primaries.some((each) => each !== replica && !each.connected);
+    // A server may not have noticed yet that its peer has disconnected, so the peer must be connected too.
+    const hasPeer = all.some(([name, each]) => name === resource && each !== replica && each.connected);
     const takesWrites =
-      primaries.length > 0 && all.some(([name, each]) => name === resource && hasUsableDisk(each));
-    if (isLeftOut || (takesWrites && !hasUsableDisk(replica))) replica.behindSinceMs ??= atMs;
-    else if (isReplicating && isInSync(replica) && hasPeer) replica.behindSinceMs = null;
+      primaries.length > 0 && all.some(([name, each]) => name === resource && each.usableDisk);
+    if (isLeftOut || (takesWrites && !replica.usableDisk)) replica.behindSinceMs ??= atMs;
+    else if (replica.sync === 'confirmed' && hasPeer) replica.behindSinceMs = null;
   }
 }

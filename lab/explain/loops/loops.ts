@@ -2,7 +2,7 @@ import { groupBy } from '../../util/group-by.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import { inSeconds } from '../../results/figures.ts';
 import { reasonsIn, withoutNumbers, type Quote } from '../../software/log-lines.ts';
-import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { type TimelineEvent, isFromReplica } from '../../results/events/timeline.ts';
 
 /** An action that the cluster repeats, while nothing new happens. */
 export interface Loop {
@@ -57,10 +57,11 @@ const interruptions: readonly EventKind[] = ['address-removed', 'unmounted', 'de
  * Returns true for what servers and fence devices do. Log lines, and what clients and the network do, are not
  * actions.
  */
-export function isClusterAction({ source, kind }: TimelineEvent): boolean {
+export function isClusterAction(event: TimelineEvent): boolean {
+  const { source, kind } = event;
   if (kind === 'log' || source === 'lab') return false;
   if (kind in actions || interruptions.includes(kind)) return true;
-  return source === 'cluster' || source === 'drbd' || kind === 'resync-finished';
+  return source === 'cluster' || isFromReplica(event) || kind === 'resync-finished';
 }
 
 /** Returns true for a fault, its end, or an operator's command (`order`). Any of them may end a loop. */

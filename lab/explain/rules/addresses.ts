@@ -18,7 +18,6 @@ import { quotesOf } from '../evidence/quotes.ts';
 import { settingNames, settingOf, settingsOf } from '../evidence/settings.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { idleSpans, lengthOf, spansWhere, type Span } from '../evidence/states.ts';
-import { demotionByScript } from '../../software/keepalived/advice.ts';
 
 /** The clients are sent to a server that has the address, while another one has the data. */
 export function addressWithoutData(stall: Stall): Claim[] {
@@ -44,7 +43,6 @@ export function addressWithoutData(stall: Stall): Claim[] {
         ...claim,
         because: `${server} takes the service address, although ${primary} still has the service`,
       };
-    const remedy = stall.cluster.manager === 'keepalived' ? demotionByScript : undefined;
     const quotes = quotesOf(
       stall,
       { fromMs: fromMs - 2 * longWaitMs, toMs: untilMs - 100 },
@@ -52,9 +50,9 @@ export function addressWithoutData(stall: Stall): Claim[] {
     );
     return {
       ...claim,
-      because: `${server} has the service address, but DRBD on ${primary} stays primary`,
+      because: `${server} has the service address, but ${stall.replication.title} on ${primary} stays primary`,
       quotes,
-      remedy,
+      remedy: stall.manager.remedies.addressWithoutData,
     };
   });
 }
@@ -126,8 +124,9 @@ export function failback(stall: Stall): Claim[] {
 }
 
 function failbackSetting(stall: Stall): string | undefined {
-  if (stall.cluster.manager === 'keepalived') return 'priority, without nopreempt';
   return (
-    settingOf(stall, ['autoFailback']) ?? settingsOf(stall, settingNames(stall, '*.resource-stickiness'))
+    stall.manager.failsBackBy ??
+    settingOf(stall, ['autoFailback']) ??
+    settingsOf(stall, settingNames(stall, '*.resource-stickiness'))
   );
 }

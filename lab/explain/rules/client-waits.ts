@@ -20,6 +20,7 @@ import { timerThatEnded } from './client-timer.ts';
 import { staleArp } from './stale-arp.ts';
 import { followTakeover } from './takeover-steps.ts';
 import { effectiveTimeoOf, graceRetrySeconds } from '../../software/nfs/timers.ts';
+import { replicaShows } from '../../software/replications.ts';
 
 /** The service is back, but the client has yet to retry, or waits for the grace period of NFSv4. */
 export function clientWaits(stall: Stall): Claim[] {
@@ -76,7 +77,7 @@ const recoverySigns: Pattern[] = [
   progress,
   repairOrCommand,
   { kind: ['replication-lost', 'fence-confirmed'] },
-  ({ drbd }) => drbd?.['suspended'] === 'no',
+  (event) => replicaShows(event, 'writes-resumed'),
 ];
 
 /** Returns since when the service would have answered the client; undefined if nothing shows that. */

@@ -1,13 +1,13 @@
 import {
   couldServe,
   hasPrimary,
-  hasUsableDisk,
   isPrimary,
   isResyncing,
   reachesData,
   runningServers,
   type ClusterState,
   type ServerState,
+  hasUsableDisks,
 } from '../../results/state/cluster-state.ts';
 import type { Claim } from '../claim.ts';
 import { before, between, longWaitMs, nextMs } from '../evidence/events.ts';
@@ -16,15 +16,14 @@ import { around, quotesOf } from '../evidence/quotes.ts';
 import { settingsOf } from '../evidence/settings.ts';
 import type { Stall } from '../evidence/stall.ts';
 import { lengthOf, nextDownMs, serverAt, spansWhere, stateAt, type StateSpan } from '../evidence/states.ts';
-import { monitorThatWrites } from '../../software/pacemaker/advice.ts';
+import { isReplicatedDevice, replicaShows } from '../../software/replications.ts';
 
 /** The primary can reach no usable disk, or no running server has all acknowledged writes. */
 export function noCurrentData(stall: Stall): Claim[] {
   const lacksData = (state: ClusterState): boolean => {
     const running = Object.values(state.servers).filter(({ power }) => power === 'up');
     const primaries = running.filter(isPrimary);
-    if (primaries.length > 0)
-      return !primaries.some(({ replicas }) => Object.values(replicas).every(reachesData));
+    if (primaries.length > 0) return !primaries.some(reachesData);
     // Until the lost server is declared dead and fenced, the cluster is waiting for that.
     const isNoticed = Object.values(state.servers).every(
       ({ power, declaredDead }) => power === 'up' || declaredDead,
@@ -58,15 +57,15 @@ export function noCurrentData(stall: Stall): Claim[] {
 }
 
 function whyNoData({ fromMs, state }: StateSpan, stall: Stall): Pick<Claim, 'because' | 'server' | 'event'> {
-  const diskless = runningServers(state, ({ replicas }) => !Object.values(replicas).every(hasUsableDisk));
+  const diskless = runningServers(state, (server) => !hasUsableDisks(server));
   const event = before(
     stall,
     fromMs + 1000,
-    ({ node = '', drbd }) => diskless.includes(node) && drbd?.['disk'] === 'Failed',
+    (each) => diskless.includes(each.node ?? '') && replicaShows(each, 'failed-disk'),
   );
   if (event === undefined) return { because: 'no running server has current data' };
   return {
-    because: `DRBD on ${event.node} has lost its disk, and no other server can provide current data`,
+    because: `${stall.replication.title} on ${event.node} has lost its disk, and no other server can provide current data`,
     server: event.node,
     event,
   };
@@ -112,13 +111,13 @@ export function stoppedFileSystem(stall: Stall): Claim[] {
       nextMs(stall, fromMs, { kind: ['unmounted', 'mounted'] }),
       nextDownMs(stall, server, fromMs),
     );
-    // If DRBD has no disk left, the error is only a consequence of that.
-    const hasDisk = Object.values(serverAt(stall, server, fromMs)?.replicas ?? {}).every(reachesData);
-    const holdsData = resource.startsWith('drbd') || (toMs <= stall.endMs && wasAwaited(stall, toMs));
+    // If the replica has no disk left, the error is only a consequence of that.
+    const state = serverAt(stall, server, fromMs);
+    const hasDisk = state === undefined || reachesData(state);
+    const holdsData = isReplicatedDevice(resource) || (toMs <= stall.endMs && wasAwaited(stall, toMs));
     if (!holdsData || !hasDisk) return [];
-    const isUnnoticed =
-      stall.cluster.manager === 'pacemaker' && nextMs(stall, fromMs, { shows: 'monitor-failed' }) > toMs;
-    const remedy = isUnnoticed ? monitorThatWrites : undefined;
+    const isUnnoticed = nextMs(stall, fromMs, { shows: 'monitor-failed' }) > toMs;
+    const remedy = isUnnoticed ? stall.manager.remedies.unnoticedReadOnly : undefined;
     const because = `the file system on ${resource} of ${server} refuses writes after an error`;
     const quotes = quotesOf(stall, around(fromMs, 1000, 1000), { server, about: ['file-systems'] });
     return { fromMs, toMs, strength: 'stated', because, server, resource, event, quotes, remedy };

@@ -1,5 +1,5 @@
 import { inSeconds } from '../../results/figures.ts';
-import { isInSync } from '../../results/state/cluster-state.ts';
+import { isInSync } from '../../results/state/replica-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
 import { after, before, between, longWaitMs, managerActivity, matches, nextMs } from '../evidence/events.ts';
@@ -7,8 +7,6 @@ import { progress } from '../evidence/progress.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { serverAt } from '../evidence/states.ts';
 import { hitsFencing, type FaultEffects } from '../../results/events/fault-effects.ts';
-import { diskTimeout } from '../../software/drbd/advice.ts';
-import { safeguardsOf } from '../../software/safeguards.ts';
 
 /** A client that is only slowed down writes again within this time after the end of a fault. */
 const promptMs = 1500;
@@ -99,9 +97,9 @@ function endsWithStall(fault: TimelineEvent, liftedMs: number, stall: Stall): bo
 function remedyFor({ node, effects: { disk, link } = {} }: TimelineEvent, stall: Stall): Claim['remedy'] {
   if (node !== stall.holder) return undefined;
   const isTimed = Number(stall.settings['drbd.disk-timeout']) > 0;
-  if (disk === 'hangs' && !isTimed) return diskTimeout;
+  if (disk === 'hangs' && !isTimed) return stall.replication.remedies.hangingDisk;
   const isCutOff = link === 'unplugged' || link === 'down';
-  return isCutOff ? safeguardsOf[stall.cluster.manager]?.lostClients : undefined;
+  return isCutOff ? stall.manager.remedies.lostClients : undefined;
 }
 
 /**

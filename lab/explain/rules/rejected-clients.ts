@@ -113,10 +113,10 @@ function symptom(
 
 /** Says what the logs show about the cluster manager's silence. */
 function whyNoReaction(server: string, { fromMs, toMs: untilMs }: Span, stall: Stall): string | undefined {
-  const { manager } = stall.cluster;
+  const { title, healthCheck } = stall.manager;
   // No monitor would notice a problem of a single client.
   if (othersWrite(stall, (fromMs + untilMs) / 2)) return undefined;
-  if (manager === 'heartbeat') return 'heartbeat does not monitor resources';
+  if (healthCheck === null) return `${title} does not monitor resources`;
   const [check] = between(stall, stall.startMs, untilMs, { shows: 'check-failed', node: server });
   if (check !== undefined) return `the vrrp_script ${check.resource} fails, but ${server} stays master`;
   const last = before(stall, untilMs - 1000, managerActivity, { shows: 'unmanaged' });
@@ -126,5 +126,5 @@ function whyNoReaction(server: string, { fromMs, toMs: untilMs }: Span, stall: S
       .length > 0
   )
     return undefined;
-  return { pacemaker: 'no monitor fails', keepalived: 'no vrrp_script fails', other: undefined }[manager];
+  return healthCheck && `no ${healthCheck} fails`;
 }

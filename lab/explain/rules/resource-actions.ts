@@ -83,7 +83,7 @@ function blocksService({ server, fromMs, operation }: Action, stall: Stall): boo
   const state = serverAt(stall, server, fromMs);
   return (
     operation === 'promote' ||
-    stall.cluster.manager === 'heartbeat' ||
+    stall.manager.runsOneSequence === true ||
     (state !== undefined && isPrimary(state))
   );
 }
@@ -120,7 +120,7 @@ export function failedAction(stall: Stall): Claim[] {
 
 /** Returns false for the failure of a resource without which the service came back, or went on starting. */
 function isNeeded({ resource, server, toMs, isStop }: Action, stall: Stall): boolean {
-  if (stall.cluster.manager === 'heartbeat' || restartedMs(stall, resource, toMs) <= stall.endMs) return true;
+  if (stall.manager.runsOneSequence || restartedMs(stall, resource, toMs) <= stall.endMs) return true;
   if (isStop && during(stall, { kind: 'fence-confirmed', subject: server }).length > 0) return true;
   return (
     stall.open && between(stall, toMs, stall.endMs, { kind: 'resource-started', node: server }).length === 0
@@ -148,7 +148,7 @@ function aftermathOf(
     nextMs(stall, toMs, { kind: 'takeover-begun' }),
     nextDownMs(stall, server, toMs),
   ];
-  const isFailedTakeover = stall.cluster.manager === 'heartbeat' && !isStop;
+  const isFailedTakeover = stall.manager.runsOneSequence && !isStop;
   return { toMs: Math.min(...limitsMs, isFailedTakeover ? releasedToPeerMs(server, toMs, stall) : Infinity) };
 }
 
@@ -192,11 +192,13 @@ function settingsBehind(action: Action, stall: Stall): string | undefined {
   );
 }
 
-/** DRBD refuses a promotion while it is connected to a primary. */
+/** A replica refuses a promotion while it is connected to a primary. */
 function primaryPeerOf({ server, toMs, resource, operation }: Action, stall: Stall): string | undefined {
   const isPromotion = operation === 'promote' || (operation === 'start' && resource === 'drbddisk');
   const [peer] = runningServers(stateAt(stall, toMs), isPrimary).filter((name) => name !== server);
-  return isPromotion && peer !== undefined ? `DRBD is still primary on ${peer}` : undefined;
+  return isPromotion && peer !== undefined
+    ? `${stall.replication.title} is still primary on ${peer}`
+    : undefined;
 }
 
 /** A longer timeout only prolongs the outage if the action is stuck, so it needs evidence of progress. */

@@ -14,6 +14,7 @@ import { around, quotesOf } from '../evidence/quotes.ts';
 import { citeLines, joinNotes, msOf, settingNames, settingOf } from '../evidence/settings.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, spansWhere, type StateSpan } from '../evidence/states.ts';
+import { managerNamed } from '../../software/managers.ts';
 
 const powerOf = ({ servers }: ClusterState): ServerState['power'][] =>
   Object.values(servers).map(({ power }) => power);
@@ -111,7 +112,7 @@ const timerToleranceMs = 3000;
 export function startupDelay(stall: Stall): Claim[] {
   return between(stall, stall.startMs - longWaitMs, stall.endMs, { shows: 'manager-begun' }).flatMap(
     (begun) => {
-      const { node: server = '', resource: program = stall.cluster.manager, atMs: fromMs } = begun;
+      const { node: server = '', resource: program = stall.manager.name, atMs: fromMs } = begun;
       const acts = {
         node: server,
         kind: ['peer-dead', 'takeover-begun', 'became-master', 'resource-starting'],
@@ -125,7 +126,7 @@ export function startupDelay(stall: Stall): Claim[] {
         toMs,
         strength: 'seen',
         phase: 'form',
-        because: `${program === 'pacemaker' ? 'Pacemaker' : program} on ${server} has just started, and waits before it takes over`,
+        because: `${managerNamed(program).title} on ${server} has just started, and waits before it takes over`,
         server,
         setting,
       };

@@ -4,7 +4,6 @@ import { citeLines } from '../evidence/settings.ts';
 import { during, type Stall } from '../evidence/stall.ts';
 import { serverAt } from '../evidence/states.ts';
 import { probesMs, unicastProbes } from '../../software/linux/timers.ts';
-import { repeatedAnnouncement } from '../../software/keepalived/advice.ts';
 
 /** An ARP request is answered within milliseconds, and repeated after a second. */
 const answeredWithinMs = 1000;
@@ -60,8 +59,7 @@ function missedAnnouncement(stall: Stall): Claim[] {
     if (requests.length < unicastProbes || toMs - atMs < longWaitMs || toMs > Math.min(goneMs, stall.endMs))
       return [];
     const because = `${client} misses the announcement of ${node}, and keeps sending to the old MAC address`;
-    const isKeepalived = stall.cluster.manager === 'keepalived';
-    const remedy = isKeepalived ? repeatedAnnouncement : undefined;
+    const remedy = stall.manager.remedies.missedAnnouncement;
     const setting = citeLines(stall, 'garp_master_refresh', node);
     return { fromMs: atMs, toMs, strength: 'seen', phase: 'arp', server: node, because, setting, remedy };
   });

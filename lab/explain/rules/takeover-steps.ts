@@ -1,7 +1,7 @@
 import type { Step } from '../../results/cluster/cluster-facts.ts';
 import { differsBetweenFiles } from '../../results/implied-settings.ts';
 import { isClientPhase } from '../../results/phases.ts';
-import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { type TimelineEvent, isFromReplica } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
 import {
   begunMsOf,
@@ -70,15 +70,15 @@ export function followTakeover(takeover: Takeover, stall: Stall): FollowedTakeov
   return { claims, doneMs, unobserved };
 }
 
-/** Pacemaker starts the next resource of a group within this time, if nothing holds it up. */
+/** A manager starts the next resource of a group within this time, if nothing holds it up. */
 const nextActionMs = 500;
 
 /**
- * When a server joins, Pacemaker probes every resource there before it starts that resource anywhere
- * (Pacemaker Explained, "Probes"). Returns the part of a step that passed in this way, before its action began.
+ * When a server joins, a manager may probe every resource there before it starts that resource anywhere. Returns
+ * the part of a step that passed in this way, before its action began.
  */
 function rejoinIn({ fromMs, toMs }: Span, end: TimelineEvent, stall: Stall): Claim | undefined {
-  if (stall.cluster.manager !== 'pacemaker' || end.kind === 'resource-starting') return undefined;
+  if (!stall.manager.probesResources || end.kind === 'resource-starting') return undefined;
   const [begun] = between(stall, fromMs, toMs, { kind: 'resource-starting', node: end.node });
   if (begun === undefined) return undefined;
   const previousMs = lastMs(stall, fromMs, { kind: 'resource-starting', node: end.node });
@@ -123,12 +123,12 @@ function serverStepsOf({ steps, fromMs, toMs, to }: Takeover, stall: Stall): Ste
   const [first] = between(stall, fromMs - lookBackMs, toMs, { kind: ['peer-dead', 'fenced'] }).filter(
     ({ atMs, kind }) => atMs >= fromMs || kind === 'peer-dead',
   );
-  const skipsDetection = first?.kind === 'fenced' && stall.cluster.manager === 'pacemaker';
+  const skipsDetection = first?.kind === 'fenced' && stall.manager.fencesMembers;
   const own = steps.filter(({ name }) => !isClientPhase(name) && !(skipsDetection && name === 'detect'));
   // An older record lacks the promotion if its scenario expected the data to stay where it was.
   const lacksPromotion =
     own.every(({ name }) => name !== 'promote') &&
-    between(stall, fromMs, toMs, promotion).some(({ node, source }) => node === to && source === 'drbd');
+    between(stall, fromMs, toMs, promotion).some((each) => each.node === to && isFromReplica(each));
   const promote = { name: 'promote', ends: [{ kind: 'promoted', node: to }] };
   return own.flatMap((step) => (lacksPromotion && step.name === 'mount' ? [promote, step] : [step]));
 }
@@ -145,7 +145,7 @@ function withoutExcess(step: Step, span: Span, stall: Stall): Span {
 /** A manager that logs its actions does not pause for longer than this between two of them. */
 const longestPauseMs = 10_000;
 /**
- * A script of keepalived may have to wait this long for DRBD to drop its peer (ping-int, ping-timeout, and
+ * The user's script for a takeover may have to wait this long for DRBD to drop its peer (ping-int, ping-timeout, and
  * its own retry).
  */
 const longestScriptMs = 15_000;
@@ -154,9 +154,9 @@ const longestHoldUpMs = 10_000;
 
 function earliestStartMs(name: string, span: Span, stall: Stall): number {
   const { fromMs, toMs } = span;
-  const { manager, detectionMs } = stall.cluster;
-  const isKeepalived = manager === 'keepalived';
-  if (name === 'detect' || (name === 'release' && isKeepalived)) {
+  const { detectionMs } = stall.cluster;
+  const { handoverShare, logsOfResources } = stall.manager;
+  if (name === 'detect' || (name === 'release' && handoverShare !== undefined)) {
     // A manager that has just started waits for other timers.
     const hasRestarted =
       nextMs(stall, fromMs, { kind: 'manager-started' }, { shows: 'manager-begun' }) < toMs - longWaitMs;
@@ -165,12 +165,12 @@ function earliestStartMs(name: string, span: Span, stall: Stall): number {
   }
   if (name === 'held-up') return lengthOf(span) > longestHoldUpMs || fromMs > stall.startMs ? toMs : fromMs;
   if (name === 'fence') return Math.max(fencingBeganMs(span, stall), repairMs(span, stall));
-  if (isKeepalived) return lengthOf(span) > longestScriptMs ? toMs : repairMs(span, stall);
-  if (manager === 'other' && stall.measurement !== undefined && !isSeenToBegin(name, span, stall))
+  if (logsOfResources === 'takeover') return lengthOf(span) > longestScriptMs ? toMs : repairMs(span, stall);
+  if (logsOfResources === 'nothing' && stall.measurement !== undefined && !isSeenToBegin(name, span, stall))
     return toMs;
   const runsOnItsOwn =
     ['manager-restart', 'form'].includes(name) || lastMs(stall, toMs, { kind: 'vm-started' }) > 0;
-  if (manager === 'other' || runsOnItsOwn) return repairMs(span, stall);
+  if (logsOfResources === 'nothing' || runsOnItsOwn) return repairMs(span, stall);
   return idleSpans(stall, span).findLast((idle) => lengthOf(idle) > longestPauseMs)?.toMs ?? fromMs;
 }
 
@@ -184,7 +184,7 @@ function silentSinceMs({ toMs }: Span, stall: Stall): number {
   return contact?.kind === 'contact-lost' ? contact.atMs : toMs;
 }
 
-/** If lab does not know the cluster manager, it sees only the end of the other steps. */
+/** If the manager logs nothing that lab understands, it sees only the end of the other steps. */
 const beginnings: Partial<Record<string, Pattern>> = {
   decide: { shows: 'may-promote' },
   promote: { shows: 'services-starting' },
@@ -228,8 +228,8 @@ function hasDecided({ name, setting }: Step, span: Span, stall: Stall): boolean 
       lastMs(stall, span.toMs, faultOrCommand) <=
       lastMs(stall, span.toMs, { kind: ['peer-active', 'fault-lifted'] })
     );
-  // keepalived does not log which line of a script was slow.
-  const isScript = stall.cluster.manager === 'keepalived' && name !== 'detect' && name !== 'release';
+  // Nothing logs which line of the user's script was slow.
+  const isScript = stall.manager.logsOfResources === 'takeover' && name !== 'detect' && name !== 'release';
   return !isScript || lengthOf(span) < longWaitMs;
 }
 

@@ -10,14 +10,14 @@ import type { Describer, Describers } from './story-line.ts';
 export const sameMs = 1000;
 
 /** Returns "DRBD on nfs01", or "DRBD resource web on nfs01" if the cluster has several services. */
-export function drbdOn({ cluster }: Run, node: string, volume: string | undefined): string {
+export function replicaOn({ cluster, replication }: Run, node: string, volume: string | undefined): string {
   return cluster.services.length > 1 && volume !== undefined
-    ? `DRBD resource ${volume} on ${node}`
-    : `DRBD on ${node}`;
+    ? `${replication.title} resource ${volume} on ${node}`
+    : `${replication.title} on ${node}`;
 }
 
 /**
- * Without DRBD, `subject` is the mount point of a shared disk, or the address of a service without a disk.
+ * Without replicas, `subject` is the mount point of a shared disk, or the address of a service without a disk.
  */
 const promoted: Describer = (event, run) => {
   const { node, subject, atMs, source } = event;
@@ -40,7 +40,7 @@ const promoted: Describer = (event, run) => {
       ? { text: `${node} mounts ${subject}`, category: 'step' }
       : undefined;
   }
-  const text = `${drbdOn(run, node, subject)} becomes primary`;
+  const text = `${replicaOn(run, node, subject)} becomes primary`;
   const isUnfenced = isOff(run, 'property.stonith-enabled');
   if (other !== undefined) {
     const setting = isUnfenced ? settingOf(run, ['property.stonith-enabled']) : undefined;
@@ -70,7 +70,7 @@ const demoted: Describer = ({ node, subject, atMs, source }, run) => {
     (each) => matches(each, { node, subject }) && matches(each, promotion),
   );
   if (source === 'kernel' || atMs - promotedMs >= longWaitMs) return undefined;
-  return { text: `${drbdOn(run, node, subject)} becomes secondary again`, category: 'step' };
+  return { text: `${replicaOn(run, node, subject)} becomes secondary again`, category: 'step' };
 };
 
 /**

@@ -71,10 +71,10 @@ const peerDead: Describer = ({ node, subject, atMs, source }, run) => {
   if (subject === node || peer === undefined || peer.declaredDead) return undefined;
   const fromMs = silentSinceMs(run, atMs);
   const isTimeout =
-    run.cluster.manager === 'heartbeat' ||
+    run.manager.alwaysWaitsForTimeout === true ||
     lastMs(run, atMs, { kind: 'token-lost' }) > fromMs ||
     source === 'kernel';
-  // heartbeat declares its peer dead even if that has shut down and handed the service over.
+  // Such a manager declares its peer dead even if that has shut down and handed the service over.
   const hasShutDown =
     before(run, atMs, { kind: ['shutdown-begun', 'manager-started'], node: subject })?.kind ===
     'shutdown-begun';
@@ -135,7 +135,7 @@ const fenceConfirmed: Describer = ({ subject, atMs }, run) => {
   const last = before(run, atMs, { kind: ['fenced', 'fence-confirmed'], subject });
   if (last !== undefined && atMs - last.atMs < 1000) return undefined;
   return last?.kind === 'fenced'
-    ? { text: `Pacemaker confirms the fencing of ${subject}`, category: 'detail' }
+    ? { text: `${run.manager.title} confirms the fencing of ${subject}`, category: 'detail' }
     : { text: `the cluster regards ${subject} as fenced`, category: 'step' };
 };
 

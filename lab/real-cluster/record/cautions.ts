@@ -11,6 +11,7 @@ import type { FollowedServer } from '../servers/follow-server.ts';
 import type { Observations } from './observations.ts';
 import type { HoldingPeriod } from '../../results/record.ts';
 import { groupBy } from '../../util/group-by.ts';
+import { unknownManager } from '../../software/unknown-manager.ts';
 
 /** Says what is odd about the targets. lab prints this before the measurement begins, too. */
 export function mountCautions(clients: readonly Client[]): string[] {
@@ -108,7 +109,7 @@ function serverCautions(server: FollowedServer, events: readonly TimelineEvent[]
       `The clock of ${name} was ${offset} this computer's. The times in this report allow for that.`,
     );
   }
-  if (facts.manager === 'other' && !('drbd-reactor' in facts.versions))
+  if (facts.manager === unknownManager && !('drbd-reactor' in facts.versions))
     cautions.push(`lab found neither Pacemaker, heartbeat nor keepalived running on ${name}.`);
   if (!facts.isRoot)
     cautions.push(`lab was not root on ${name}, so it could not see all of its state; add --sudo.`);

@@ -18,7 +18,7 @@ import { withShownUrls } from '../../util/text/shown-url.ts';
 import { isNfs, settingsOfMount } from '../clients/mounts.ts';
 import { commandHider } from '../command/commands-in-logs.ts';
 import type { MeasureRequest } from '../request.ts';
-import { commonTimers, detectionMsOf } from '../servers/server-facts.ts';
+import { commonTimers, detectionMsOf, commonManager } from '../servers/server-facts.ts';
 import { cautionsOf, holderCautions, notCheckedOf } from './cautions.ts';
 import type { Observations } from './observations.ts';
 import { describeTakeovers, takeoversOf, heldRolesOf, withAcceptingServers } from './takeovers.ts';
@@ -164,14 +164,14 @@ function clusterFactsOf(
 ): ClusterFacts {
   const servers = seen.servers.servers.map(({ facts }) => facts);
   const { clients } = seen;
-  const manager = servers.find((each) => each.manager !== 'other')?.manager ?? 'other';
+  const manager = commonManager(servers);
   const detectionMs = detectionMsOf(commonTimers(servers));
   const evidence = { manager, knowsDetection: detectionMs !== null, settings, events, stalls };
   const addresses = clients.flatMap(({ name, ownAddress }) =>
     ownAddress === undefined ? [] : [[name, ownAddress] as const],
   );
   return {
-    manager,
+    manager: manager.name,
     detectionMs,
     startupTimers: {},
     services: servicesOf(seen, events),

@@ -1,9 +1,16 @@
-import type { ClusterFacts, Step, StepEnd, TakeoverSteps } from '../../results/cluster/cluster-facts.ts';
-import { eventsDuring, type Period, type TimelineEvent } from '../../results/events/timeline.ts';
+import type { Step, StepEnd, TakeoverSteps } from '../../results/cluster/cluster-facts.ts';
+import {
+  eventsDuring,
+  type Period,
+  type TimelineEvent,
+  isFromReplica,
+} from '../../results/events/timeline.ts';
 import type { SeenTakeover } from '../../results/measurement.ts';
 import type { HoldingPeriod } from '../../results/record.ts';
 import { holdingPeriodsOf } from '../../run/analysis/service-holders.ts';
 import type { Settings } from '../../stack.ts';
+import type { ManagerProgram } from '../../software/manager-program.ts';
+import { replicaShows } from '../../software/replications.ts';
 
 /** Who held the address and the primary role. */
 export interface HeldRoles {
@@ -90,7 +97,7 @@ export function withAcceptingServers(
 }
 
 export interface TakeoverEvidence {
-  manager: ClusterFacts['manager'];
+  manager: ManagerProgram;
   /** True if the cluster's timers of detection are known. */
   knowsDetection: boolean;
   settings: Settings;
@@ -118,7 +125,7 @@ const takeoverBegins = (node: string): StepEnd[] => [
 ];
 
 function releaseSteps(to: string, servers: readonly string[], evidence: TakeoverEvidence): Step[] {
-  if (evidence.manager !== 'other')
+  if (evidence.manager.logsOfResources !== 'nothing')
     return [{ name: 'release', ends: [...takeoverBegins(to), { kind: 'became-master', node: to }] }];
   const ends = servers.filter((node) => node !== to).map((node) => ({ kind: 'demoted', node }));
   return [{ name: 'release', ends }, ...reactorSteps(to, evidence)];
@@ -133,15 +140,16 @@ function reactorSteps(to: string, { events }: TakeoverEvidence): Step[] {
 
 function stepsAfterLoss(to: string, evidence: TakeoverEvidence): Step[] {
   const { manager, events } = evidence;
-  const detect = detectionStep(to, evidence);
-  if (manager !== 'pacemaker') return [detect, ...reactorSteps(to, evidence)];
-  const hasFenced = events.some(({ kind }) => kind === 'fence-confirmed');
+  const hasFenced = manager.logsFencing && events.some(({ kind }) => kind === 'fence-confirmed');
   const fence = hasFenced ? [{ name: 'fence', ends: [{ kind: 'fence-confirmed' }] }] : [];
-  return [detect, ...fence, { name: 'decide', ends: takeoverBegins(to) }];
+  const decide = manager.hasScheduler
+    ? [{ name: 'decide', ends: takeoverBegins(to) }]
+    : reactorSteps(to, evidence);
+  return [detectionStep(to, evidence), ...fence, ...decide];
 }
 
 function detectionStep(to: string, { manager, knowsDetection, settings }: TakeoverEvidence): Step {
-  const ends = [{ kind: manager === 'keepalived' ? 'became-master' : 'peer-dead', node: to }];
+  const ends = [{ kind: manager.detectionEndsWith, node: to }];
   const setting = ['deadtime', 'token', 'advert_int', 'drbd.ping-int'].find((name) => name in settings);
   if (!knowsDetection || setting === undefined) return { name: 'detect', ends };
   const missed = settings['down_timer_adverts'];
@@ -154,7 +162,8 @@ const milestones = [
   { name: 'address', isEnd: ({ kind }: TimelineEvent) => kind === 'address-added' },
   {
     name: 'promote',
-    isEnd: ({ kind, drbd }: TimelineEvent) => kind === 'promoted' && drbd?.['change'] === 'change',
+    isEnd: (event: TimelineEvent) =>
+      event.kind === 'promoted' && isFromReplica(event) && !replicaShows(event, 'initial-state'),
   },
   { name: 'mount', isEnd: ({ kind }: TimelineEvent) => kind === 'mounted' },
 ];
@@ -178,7 +187,7 @@ function startSteps(to: string, { manager, events, stalls }: TakeoverEvidence): 
   if (ends.length === 0) return steps;
   // If the address starts last, its step would get the time of all the unobserved resources before it. So it
   // becomes part of the step `serve`.
-  const isAddressLast = manager !== 'keepalived' && reached.at(-1)?.name === 'address';
+  const isAddressLast = manager.logsOfResources !== 'takeover' && reached.at(-1)?.name === 'address';
   return [...(isAddressLast ? steps.slice(0, -1) : steps), { name: 'serve', ends }];
 }
 
@@ -200,21 +209,23 @@ function stepsBeforeMount(events: readonly TimelineEvent[], sinceMs: number, mou
  * Returns the events that show that the service has started.
  * @param inStalls the server's events in each stall
  */
-function endsOfStart(
-  node: string,
-  manager: ClusterFacts['manager'],
-  inStalls: readonly TimelineEvent[][],
-): StepEnd[] {
-  if (manager === 'pacemaker')
-    return inStalls
-      .flatMap((events) => events.findLast(({ kind }) => kind === 'resource-started') ?? [])
-      .map(({ kind, text }) => ({ kind, node, text }));
-  // heartbeat does not log the end of its last script, and a client may be answered before it has ended.
-  if (manager === 'heartbeat')
-    return ['takeover-complete', 'connection-accepted'].map((kind) => ({ kind, node }));
-  // Nothing logs what a script of keepalived does, but the kernel says when the NFS server starts.
-  const start = inStalls.flat().find(({ kind }) => kind === 'grace-begun' || kind === 'grace-ended');
-  return start === undefined || manager !== 'keepalived' ? [] : [{ kind: start.kind, node }];
+function endsOfStart(node: string, manager: ManagerProgram, inStalls: readonly TimelineEvent[][]): StepEnd[] {
+  switch (manager.logsOfResources) {
+    case 'begin-and-end':
+      return inStalls
+        .flatMap((events) => events.findLast(({ kind }) => kind === 'resource-started') ?? [])
+        .map(({ kind, text }) => ({ kind, node, text }));
+    case 'begin':
+      // A client may be answered before the last script has ended.
+      return ['takeover-complete', 'connection-accepted'].map((kind) => ({ kind, node }));
+    case 'takeover': {
+      // Nothing logs what the user's script does, but the kernel says when the NFS server starts.
+      const start = inStalls.flat().find(({ kind }) => kind === 'grace-begun' || kind === 'grace-ended');
+      return start === undefined ? [] : [{ kind: start.kind, node }];
+    }
+    case 'nothing':
+      return [];
+  }
 }
 
 function clientSteps(to: string, settings: Settings): Step[] {

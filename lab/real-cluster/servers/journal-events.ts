@@ -1,23 +1,14 @@
 // Turns the journal entries of all servers of a real cluster into events.
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import { parseCorosyncLine } from '../../software/corosync/log.ts';
-import { peerChangeIn } from '../../software/drbd/log.ts';
-import { parseReactorLine } from '../../software/drbd-reactor/log.ts';
-import { heartbeatPrograms, parseHeartbeatLine } from '../../software/heartbeat/log.ts';
-import { instanceIn, parseKeepalivedLine } from '../../software/keepalived/log.ts';
+import { instanceIn } from '../../software/keepalived/log.ts';
 import { parseKernelLine } from '../../software/linux/log.ts';
 import { localFailureMs } from '../../software/pacemaker/failures.ts';
-import {
-  actionIn,
-  initiationIn,
-  pacemakerPrograms,
-  parsePacemakerLine,
-} from '../../software/pacemaker/log.ts';
-import { parseSbdLine } from '../../software/sbd/log.ts';
+import { actionIn } from '../../software/pacemaker/log.ts';
 import type { MonitorEvent } from '../../stack.ts';
 import { asSyslogLine, type JournalEntry } from './journal-entry.ts';
 import { instancesOfService } from './keepalived-config.ts';
-import type { ServerFacts } from './server-facts.ts';
+import { type ServerFacts, commonManager } from './server-facts.ts';
+import type { ManagerProgram } from '../../software/manager-program.ts';
 
 /** An event with the server on which it happens. That need not be the one that has logged it. */
 export type ServerEvent = MonitorEvent<EventKind> & { node: string };
@@ -33,13 +24,10 @@ interface Cluster {
 /** @param addresses those of the service that the clients use */
 export function journalReader(servers: readonly ServerFacts[], addresses: readonly string[]): JournalReader {
   const cluster = { servers, addresses };
-  // A server may start its cluster manager only during the measurement.
-  const usualManager = servers.find(({ manager }) => manager !== 'other')?.manager ?? 'other';
   const beginnings = beginningsOnce();
   return (entry, server, sinceMs) => {
-    const manager = server.manager === 'other' ? usualManager : server.manager;
-    const isPacemaker = manager === 'pacemaker' && pacemakerPrograms.test(entry.program);
-    const ordered = isPacemaker ? orderedOperation(entry, cluster) : undefined;
+    const manager = commonManager([server, ...servers]);
+    const ordered = orderedOperation(entry, manager, cluster);
     if (ordered !== undefined) return beginnings.isNewOrder(ordered) ? [ordered] : [];
     return eventsOf(entry, manager, cluster)
       .map((event) => withServerNames({ ...event, node: server.name }, cluster))
@@ -52,33 +40,11 @@ export function journalReader(servers: readonly ServerFacts[], addresses: readon
   };
 }
 
-/** The journal has the lines of every program, so each parser only gets those of its own. */
-function eventsOf(
-  entry: JournalEntry,
-  manager: ServerFacts['manager'],
-  cluster: Cluster,
-): MonitorEvent<EventKind>[] {
-  const { program } = entry;
+function eventsOf(entry: JournalEntry, manager: ManagerProgram, cluster: Cluster): MonitorEvent<EventKind>[] {
   const line = asSyslogLine('server', entry);
-  if (program === 'kernel') return kernelEvents(line, manager);
-  if (program === 'corosync' && manager === 'other')
-    return parseCorosyncLine(line).map((event) => withNameOfId(event, cluster));
-  const parsers = {
-    pacemaker: pacemakerPrograms.test(program) ? parsePacemakerLine : parseSbdLine,
-    heartbeat: heartbeatPrograms.test(program) ? parseHeartbeatLine : undefined,
-    keepalived: parseKeepalivedLine,
-    other: parseReactorLine,
-  };
-  const event = parsers[manager]?.(line);
-  return event === undefined ? [] : [event];
-}
-
-/** Without a cluster manager, it is DRBD that declares a server dead. */
-function kernelEvents(line: string, manager: ServerFacts['manager']): MonitorEvent<EventKind>[] {
-  const event = parseKernelLine(line);
-  if (event === undefined) return [];
-  const change = manager === 'other' ? peerChangeIn(event.text) : undefined;
-  return change === undefined ? [event] : [{ ...event, ...change }, event];
+  const events = [...manager.eventsIn(entry.program, line), parseKernelLine(line) ?? []].flat();
+  // Corosync knows the servers only by their ids.
+  return entry.program === 'corosync' ? events.map((event) => withNameOfId(event, cluster)) : events;
 }
 
 /** If the id of some server is not known, an unknown id may be that server's. */
@@ -113,8 +79,12 @@ function withServerNames(event: ServerEvent, cluster: Cluster): ServerEvent {
 }
 
 /** lab would not see the end of an operation on a server that it does not follow. */
-function orderedOperation({ message }: JournalEntry, cluster: Cluster): ServerEvent | undefined {
-  const order = initiationIn(message);
+function orderedOperation(
+  { program, message }: JournalEntry,
+  manager: ManagerProgram,
+  cluster: Cluster,
+): ServerEvent | undefined {
+  const order = manager.orderIn?.(program, message);
   const node = order && serverNamed(order.server, cluster);
   if (order === undefined || node === undefined) return undefined;
   return { source: 'cluster', kind: order.kind, subject: order.subject, text: message.trim(), node };

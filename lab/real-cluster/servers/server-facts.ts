@@ -1,4 +1,3 @@
-import type { ClusterFacts } from '../../results/cluster/cluster-facts.ts';
 import { drbdTimerOf, silenceMsOf } from '../../software/drbd/timers.ts';
 import { masterDownMsOf } from '../../software/keepalived/timers.ts';
 import { HostError } from '../../util/errors.ts';
@@ -11,12 +10,15 @@ import {
   type VrrpInstance,
 } from './keepalived-config.ts';
 import type { ServerMachine } from './server-machine.ts';
+import type { ManagerProgram } from '../../software/manager-program.ts';
+import { knownManagers } from '../../software/managers.ts';
+import { unknownManager } from '../../software/unknown-manager.ts';
 
 export interface ServerFacts extends Server {
   isRoot: boolean;
   /** The names by which logs may refer to the server. */
   namesInLogs: string[];
-  manager: ClusterFacts['manager'];
+  manager: ManagerProgram;
   /** The timers that it runs with, under the names and in the units of a lab's settings. */
   timers: Record<string, number>;
   versions: Record<string, string>;
@@ -36,8 +38,6 @@ export async function readServerFacts(
   const { stdout } = await machine.exec(guestProgram(new URL('facts.sh', import.meta.url)), { signal });
   return parseServerFacts(server, stdout);
 }
-
-const managers = ['pacemaker', 'heartbeat', 'keepalived'] as const;
 
 export function parseServerFacts(server: Server, output: string): ServerFacts {
   const lines = output.split('\n');
@@ -75,7 +75,7 @@ export function parseServerFacts(server: Server, output: string): ServerFacts {
     ...server,
     isRoot: valuesOf('user')[0] === '0',
     namesInLogs: [...new Set([...names, ...names.map((name) => name.split('.')[0] ?? name)])],
-    manager: managers.find((name) => valuesOf('manager').includes(name)) ?? 'other',
+    manager: knownManagers.find(({ name }) => valuesOf('manager').includes(name)) ?? unknownManager,
     timers: Object.fromEntries([...timers, ...Object.entries(scriptTimers).filter(([, value]) => value > 0)]),
     versions: Object.fromEntries(versions),
     zoneMs: zoneMsOf(valuesOf('zone')[0] ?? ''),
@@ -99,6 +99,11 @@ export function withVrrpTimers(facts: ServerFacts, addresses: readonly string[])
 /** ha.cf gives times in seconds, or with the suffix `ms`. */
 const timerValue = (text: string): number =>
   text.endsWith('ms') ? Number(text.slice(0, -2)) / 1000 : Number(text);
+
+/** Returns the manager of the cluster. A server may start its own only during the measurement. */
+export function commonManager(servers: readonly ServerFacts[]): ManagerProgram {
+  return servers.find(({ manager }) => manager !== unknownManager)?.manager ?? unknownManager;
+}
 
 /** Returns the timers on which all servers that report them agree. */
 export function commonTimers(servers: readonly ServerFacts[]): Record<string, number> {

@@ -132,7 +132,7 @@ function inspectedCluster(
   const nodes = servers.map(({ name }) => ({ name, role: 'server' as const }));
   return {
     lab: { machines, topology: { nodes } },
-    hasPacemaker: servers.some(({ manager }) => manager === 'pacemaker'),
+    clusterTopics: servers.flatMap(({ manager }) => manager.clusterTopics),
     serviceAddresses: addresses,
     clientAddresses: clients.flatMap(({ ownAddress }) => ownAddress ?? []),
   };

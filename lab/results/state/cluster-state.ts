@@ -1,4 +1,5 @@
 import type { FaultEffects } from '../events/fault-effects.ts';
+import { isInSync, type ReplicaState } from './replica-state.ts';
 
 /** The state of a cluster at one moment, reconstructed from the events of a run. */
 export interface ClusterState {
@@ -43,7 +44,7 @@ export interface ServerState {
   /** A resource has failed on the server since the boot. */
   failed: boolean;
   /**
-   * By DRBD resource. A file system on a shared disk counts as a replica that is primary while it is mounted.
+   * By the name of the replicated resource. A file system on a shared disk counts as a replica that is primary while it is mounted.
    */
   replicas: Record<string, ReplicaState>;
   /** The service addresses that are configured on the server. */
@@ -51,16 +52,6 @@ export interface ServerState {
   mounted: boolean;
   /** Its service has started, or has answered a client. */
   serves: boolean;
-}
-
-export interface ReplicaState {
-  primary: boolean;
-  /** As DRBD calls it, e.g. `Connected`, `Connecting` or `StandAlone`. */
-  connection: string;
-  /** By volume number. A volume counts as up to date until DRBD reports otherwise. */
-  volumes: Record<string, { disk?: string; peerDisk?: string; replication?: string }>;
-  /** Since when another server may have accepted writes that this replica lacks. */
-  behindSinceMs: number | null;
 }
 
 /** Returns the state at the start of a run, when the cluster is always healthy. */
@@ -126,34 +117,14 @@ export function isActive(server: ServerState): boolean {
 
 export const hasAddress = ({ addresses }: ServerState): boolean => addresses.length > 0;
 
-/**
- * Also accepts the states that a good disk passes through while DRBD attaches it and compares it with the
- * peer's.
- */
-const isUsable = (disk = 'UpToDate'): boolean =>
-  ['UpToDate', 'Consistent', 'Attaching', 'Negotiating'].includes(disk);
+export const hasUsableDisks = ({ replicas }: ServerState): boolean =>
+  Object.values(replicas).every(({ usableDisk }) => usableDisk);
 
-export function hasUsableDisk({ volumes }: ReplicaState): boolean {
-  return Object.values(volumes).every(({ disk }) => isUsable(disk));
-}
+export const reachesData = ({ replicas }: ServerState): boolean =>
+  Object.values(replicas).every((replica) => replica.reachesData);
 
-/**
- * Returns true if DRBD can read and write every volume, on the local disk or, as a diskless primary, on the
- * peer's disk.
- */
-export function reachesData({ connection, volumes }: ReplicaState): boolean {
-  return Object.values(volumes).every(
-    ({ disk, peerDisk }) => isUsable(disk) || (connection === 'Connected' && isUsable(peerDisk)),
-  );
-}
-
-export function isInSync({ connection, volumes }: ReplicaState): boolean {
-  if (connection !== 'Connected') return false;
-  return Object.values(volumes).every(
-    ({ disk, peerDisk, replication = 'Established' }) =>
-      isUsable(disk) && isUsable(peerDisk) && /^(?:Established|Verify.)$/.test(replication),
-  );
-}
+export const isConnected = ({ replicas }: ServerState): boolean =>
+  Object.values(replicas).some(({ connected }) => connected);
 
 export function isRedundant({ servers }: ClusterState): boolean {
   return Object.values(servers).every(
@@ -162,9 +133,7 @@ export function isRedundant({ servers }: ClusterState): boolean {
 }
 
 export function isResyncing({ replicas }: ServerState): boolean {
-  return Object.values(replicas).some(({ volumes }) =>
-    Object.values(volumes).some(({ replication = '' }) => /^Sync(?:Source|Target)$/.test(replication)),
-  );
+  return Object.values(replicas).some(({ sync }) => sync === 'resyncing');
 }
 
 /**
@@ -176,7 +145,7 @@ export function isBehind({ replicas }: ServerState, atMs = Infinity): boolean {
 }
 
 export function isCurrent(server: ServerState, atMs?: number): boolean {
-  return !isBehind(server, atMs) && Object.values(server.replicas).every(hasUsableDisk);
+  return !isBehind(server, atMs) && hasUsableDisks(server);
 }
 
 /** Returns true if a server has current data, and an operator has not taken the server out of the cluster. */
@@ -187,13 +156,9 @@ export function couldServe(server: ServerState, atMs: number): boolean {
   );
 }
 
-/**
- * Returns true if DRBD has lost a disk on a running server, and will not reattach the disk without an
- * operator.
- */
+/** Returns true if a running server has lost the disk of a replica, and only an operator can reattach it. */
 export function lacksDisk(server: ServerState): boolean {
-  const volumes = Object.values(server.replicas).flatMap((replica) => Object.values(replica.volumes));
-  const isDetached = volumes.some(({ disk }) => disk === 'Diskless' || disk === 'Failed');
+  const isDetached = Object.values(server.replicas).some(({ lostDisk }) => lostDisk);
   return isDetached && server.power === 'up' && server.joining === null && !isResyncing(server);
 }
 

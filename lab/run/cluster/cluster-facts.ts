@@ -15,6 +15,7 @@ import type { PhaseMarker, Takeover } from '../../stack.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { InspectedCluster } from '../inspection/inspect-lab.ts';
 import type { LabSpec } from './spec.ts';
+import { managerNamed } from '../../software/managers.ts';
 
 /** Writes down what the stack knows about its cluster, so that a run can be explained without the stack. */
 export function clusterFactsOf(
@@ -24,7 +25,7 @@ export function clusterFactsOf(
 ): ClusterFacts {
   const { stack, settings } = spec;
   return {
-    manager: stack.manager(settings).name ?? 'other',
+    manager: managerNamed(stack.manager(settings).name).name,
     detectionMs: longestDetectionMs(spec, topology),
     startupTimers: { ...stack.waits(settings).governedBy },
     services: servicesOf(spec, topology),
@@ -36,7 +37,7 @@ export function clusterFactsOf(
 export function inspectedClusterOf(spec: LabSpec, lab: Lab): InspectedCluster {
   return {
     lab,
-    hasPacemaker: spec.stack.manager(spec.settings).name === 'pacemaker',
+    clusterTopics: managerNamed(spec.stack.manager(spec.settings).name).clusterTopics,
     serviceAddresses: servicesOf(spec, lab.topology).flatMap(({ addresses }) => addresses.slice(0, 1)),
     clientAddresses: Object.values(clientAddressesOf(spec, lab.topology)),
   };

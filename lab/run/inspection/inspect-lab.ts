@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { Inspection, type OutageInspection } from '../../results/cluster/inspection.ts';
+import { Inspection, type OutageInspection, type Topic } from '../../results/cluster/inspection.ts';
 import { LabError, ignoring } from '../../util/errors.ts';
 import { readOrEmpty, replaceFile } from '../../util/files/files.ts';
 import { hostWork } from '../../util/time/lab-clock.ts';
@@ -33,7 +33,8 @@ export interface InspectedCluster {
     machines: readonly InspectedMachine[];
     topology: { nodes: readonly { name: string; role: string }[] };
   };
-  hasPacemaker: boolean;
+  /** What its manager can report about the whole cluster. */
+  clusterTopics: readonly Topic[];
   /** The first address of each service. */
   serviceAddresses: readonly string[];
   clientAddresses: readonly string[];
@@ -114,7 +115,7 @@ interface InspectOptions {
 }
 
 export async function inspectLab(
-  { lab, hasPacemaker, serviceAddresses, clientAddresses }: InspectedCluster,
+  { lab, clusterTopics, serviceAddresses, clientAddresses }: InspectedCluster,
   { isHealthy = false, skipped = [], outOfReach = [], clocks = {}, files = {} }: InspectOptions,
   signal: AbortSignal,
 ): Promise<Omit<OutageInspection, 'atMs'>> {
@@ -146,7 +147,7 @@ export async function inspectLab(
   const asked = all.filter(({ wasAsked }) => wasAsked);
   const incomplete = all.filter(({ reasons }) => hasAny(reasons));
   const servers = asked.filter(({ isServer }) => isServer).map(({ machine }) => machine);
-  const view = hasPacemaker
+  const view = clusterTopics.includes('cib')
     ? await askPacemaker(servers, isHealthy ? [] : serviceAddresses, signal)
     : undefined;
   return {

@@ -124,9 +124,7 @@ function hasTwoActive({ servers }: ClusterState): boolean {
  * the data to itself.
  */
 function servesAlone({ addresses, replicas }: ServerState): boolean {
-  const isAlone = Object.values(replicas).every(
-    ({ primary, connection }) => primary && connection !== 'Connected',
-  );
+  const isAlone = Object.values(replicas).every(({ primary, connected }) => primary && !connected);
   return addresses.length > 0 && isAlone;
 }
 

@@ -43,6 +43,7 @@ export const corosyncWording = {
   },
   topics: { 'corosync-links': /\[(?:KNET|TOTEM) *\]/ },
   managerLine: /^corosync/,
+  repeatsOthers: /^corosync/,
   trouble: [/main process was not scheduled|interface \S+ FAULTY/],
   noise: [/no active links|Watchdog not enabled|missing a recovery key|Failed to receive the leave/],
   firstStart: /waiting for quorum device|\[KNET/,

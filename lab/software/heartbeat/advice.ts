@@ -1,4 +1,4 @@
-import { newValue, type Advice, type Safeguards } from '../../results/advice.ts';
+import { newValue, type Advice } from '../../results/advice.ts';
 import type { Settings } from '../../stack.ts';
 import { pauseBetweenHeartbeatsMs } from '../pause-limit.ts';
 import { aboutDetectionFor, type DetectionValues, type ShorterDetection } from '../shorter-detection.ts';
@@ -61,7 +61,7 @@ export function noFailback(settings: Settings): Advice | undefined {
   };
 }
 
-export const heartbeatSafeguards: Safeguards = {
+export const heartbeatRemedies = {
   twoActive: {
     change: 'Fencing prevents two active servers. It needs stonith_host in ha.cf for each server.',
   },

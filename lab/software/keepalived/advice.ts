@@ -1,4 +1,4 @@
-import { newValue, type Safeguards, type Advice } from '../../results/advice.ts';
+import { newValue, type Advice } from '../../results/advice.ts';
 import type { Settings } from '../../stack.ts';
 import type { DetectionValues } from '../shorter-detection.ts';
 
@@ -10,7 +10,7 @@ export function advertValues({ advert_int: from }: Settings): DetectionValues | 
   return { least: 1, most: 255, step: 1, adviceFor };
 }
 
-export const keepalivedSafeguards: Safeguards = {
+export const keepalivedRemedies = {
   twoActive: {
     change: 'keepalived cannot fence, so it cannot prevent two active servers.',
   },
@@ -18,22 +18,18 @@ export const keepalivedSafeguards: Safeguards = {
   lostClients: {
     change: 'With track_interface or a vrrp_script, keepalived notices when a server loses its clients.',
   },
-};
-
-export const longerAdvertInterval: Advice = { change: 'A longer advert_int rides out longer pauses.' };
-
-export const repeatedAnnouncement: Advice = {
-  change: 'With garp_master_refresh, keepalived repeats its announcement.',
-};
-
-export const startupDelay: Advice = {
-  change:
-    'With vrrp_startup_delay, keepalived waits after a boot. That helps if the network is ready by then.',
-};
-
-export const demotionByScript: Advice = {
-  change:
-    'keepalived leaves the demotion to notify_backup, to notify_fault in the FAULT state, and to notify_stop when it is stopped. Check the script for this case.',
+  takeoverInPause: { change: 'A longer advert_int rides out longer pauses.' },
+  missedAnnouncement: {
+    change: 'With garp_master_refresh, keepalived repeats its announcement.',
+  },
+  takeoverAtBoot: {
+    change:
+      'With vrrp_startup_delay, keepalived waits after a boot. That helps if the network is ready by then.',
+  },
+  addressWithoutData: {
+    change:
+      'keepalived leaves the demotion to notify_backup, to notify_fault in the FAULT state, and to notify_stop when it is stopped. Check the script for this case.',
+  },
 };
 
 export const smallerFall: Advice = {

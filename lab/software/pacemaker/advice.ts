@@ -1,4 +1,4 @@
-import { newValue, type Advice, type Safeguards, type StoredAdvice } from '../../results/advice.ts';
+import { newValue, type Advice, type StoredAdvice } from '../../results/advice.ts';
 import type { Settings } from '../../stack.ts';
 import type { FenceDelay } from './timers.ts';
 import type { Proof, Suspect } from '../../results/cluster/inspection.ts';
@@ -35,14 +35,7 @@ export function shorterFenceDelay(
   return [{ change, risk, source: 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay' }];
 }
 
-export const shorterOperations: Advice = {
-  change: 'shorter timeouts of operations',
-  reason: 'a stop or a monitor that hangs delays the takeover by its timeout',
-  risk: "an operation that is only slow fails, and a failed stop gets its server fenced; a twin's disks are empty, so it cannot show how long yours need",
-  source: 'Pacemaker Explained, "Resource Operations"',
-};
-
-export const pacemakerSafeguards: Safeguards = {
+export const pacemakerRemedies = {
   twoActive: {
     change:
       'Fencing prevents two active servers. It needs stonith-enabled=true and a fence device for each server.',
@@ -52,6 +45,15 @@ export const pacemakerSafeguards: Safeguards = {
   },
   lostClients: {
     change: 'With a ping resource and a location rule, Pacemaker notices when a server loses its clients.',
+  },
+  unnoticedReadOnly: {
+    change: 'The monitor of Filesystem only tests a write with OCF_CHECK_LEVEL=20.',
+  },
+  hangingOperation: {
+    change: 'shorter timeouts of operations',
+    reason: 'a stop or a monitor that hangs delays the takeover by its timeout',
+    risk: "an operation that is only slow fails, and a failed stop gets its server fenced; a twin's disks are empty, so it cannot show how long yours need",
+    source: 'Pacemaker Explained, "Resource Operations"',
   },
 };
 
@@ -70,10 +72,6 @@ export function missingFenceDevice(server: string): Advice {
 export function shorterMonitorInterval(resource: string): Advice {
   return { change: `With a shorter interval, the monitor of ${resource} notices such a failure sooner.` };
 }
-
-export const monitorThatWrites: Advice = {
-  change: 'The monitor of Filesystem only tests a write with OCF_CHECK_LEVEL=20.',
-};
 
 export function cleanupAfterFailure(resource: string): Advice {
   return {

@@ -157,6 +157,7 @@ export const pacemakerWording = {
   },
   // The text of an event lacks the name of the program, and begins with a severity.
   managerLine: new RegExp(`${daemons.source}|^(?:notice|warning|error)`),
+  repeatsOthers: daemons,
   trouble: [/\boutput \[/],
   noise: [
     /Blind faith|empty value in mapping|INFO: Running (?:start|stop) for/,
@@ -261,6 +262,3 @@ export function withMachineNames(events: readonly TimelineEvent[]): TimelineEven
     machines.has(each.server) ? { ...each, server: machines.get(each.server) } : each,
   );
 }
-
-export const isPacemakerOrCorosync = (program: string): boolean =>
-  daemons.test(program) || program.startsWith('corosync');

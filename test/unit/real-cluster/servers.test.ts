@@ -16,6 +16,7 @@ import { serverMachine } from '../../../lab/real-cluster/servers/server-machine.
 import { startJournal } from '../../../lab/run/observe/journal.ts';
 import { inFolder } from '../cli/run-lab.ts';
 import { fakeNetwork, isRunning, noSignal, until } from './rig.ts';
+import { heartbeatFacts } from '../../../lab/software/heartbeat/facts.ts';
 
 const server = { name: 'nfs1', destination: 'root@nfs1' };
 const factsOf = (...lines: string[]) =>
@@ -41,7 +42,7 @@ describe('the facts of a real server', () => {
       'deadtime 8000ms',
       'keepalive 2',
     );
-    expect(facts).to.deep.include({ manager: 'heartbeat', timers: { deadtime: 8, keepalive: 2 } });
+    expect(facts).to.deep.include({ manager: heartbeatFacts, timers: { deadtime: 8, keepalive: 2 } });
     expect(facts.namesInLogs).to.have.members(['a.example.org', 'a-hb', 'a']);
     expect(detectionMsOf(facts.timers)).to.equal(10_000);
   });

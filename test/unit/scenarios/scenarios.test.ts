@@ -7,8 +7,16 @@ import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeStack } from '../../fakes/stack.ts';
 import { fakeTargets, fakeStage } from '../../fakes/stage.ts';
+import type { Scenario, Stage } from '../../../lab/scenario.ts';
 
 const usual = { settings: {} } as const;
+
+/** The fake cluster runs heartbeat, which has no maintenance mode. */
+const targetsFor = ({ name }: Scenario): FaultTargets =>
+  name === 'maintenance' ? { ...fakeTargets, clusterService: 'pacemaker' } : fakeTargets;
+
+const stageFor = (scenario: Scenario, overrides: Partial<Stage> = {}) =>
+  fakeStage({ faultTargets: () => targetsFor(scenario), ...overrides });
 
 for (const scenario of scenarios)
   describe(`every scenario: ${scenario.name}`, () => {
@@ -20,7 +28,7 @@ for (const scenario of scenarios)
     it('watches first, and heals what it broke, each fault once, the last one first unless that is its question', async () => {
       const standing: unknown[] = [];
       let broken = 0;
-      const { stage, calls } = fakeStage({
+      const { stage, calls } = stageFor(scenario, {
         inject: (fault) => {
           broken += 1;
           standing.push(fault);
@@ -40,7 +48,7 @@ for (const scenario of scenarios)
     });
 
     it('measures in windows, waits for the replicas, and says where the service should be at the end', async () => {
-      const { stage, calls } = fakeStage();
+      const { stage, calls } = stageFor(scenario);
       await scenario.run(stage);
       expect(calls.filter((each) => each.startsWith('window')).length).to.be.greaterThan(0);
       expect(calls).to.include('redundant');
@@ -48,7 +56,7 @@ for (const scenario of scenarios)
     });
 
     it('heals inside of a window: what the way back costs the clients is measured, too', async () => {
-      const { stage, calls } = fakeStage();
+      const { stage, calls } = stageFor(scenario);
       await scenario.run(stage);
       const outside = calls.reduce<{ open: boolean; heals: string[] }>(
         ({ open, heals }, each) => ({
@@ -61,7 +69,7 @@ for (const scenario of scenarios)
     });
 
     it('asks nothing more of a cluster whose fault was not proven, or that did not obey', async () => {
-      const { stage, calls } = fakeStage({
+      const { stage, calls } = stageFor(scenario, {
         inject: () => Promise.reject(new InfrastructureError('it did not bite')),
         runCommand: () => Promise.reject(new InfrastructureError('it did not obey')),
       });
@@ -71,7 +79,7 @@ for (const scenario of scenarios)
 
     it('needs what its faults need', async () => {
       const needed = new Set<string>();
-      const { stage } = fakeStage({
+      const { stage } = stageFor(scenario, {
         inject: ({ needs }) => {
           for (const need of needs) needed.add(need);
           return Promise.resolve({ elapsedMs: 0 });
@@ -163,7 +171,7 @@ describe('the steps of every scenario', () => {
   it('are those of the golden file (LAB_UPDATE_GOLDEN=1 writes it)', async () => {
     const steps = await Promise.all(
       scenarios.map(async (scenario) => {
-        const { stage, calls } = fakeStage();
+        const { stage, calls } = stageFor(scenario);
         await scenario.run(stage);
         return `${scenario.name}\n${calls.map((call) => `  ${call}\n`).join('')}`;
       }),

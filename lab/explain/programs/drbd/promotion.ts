@@ -1,4 +1,4 @@
-import { hasPrimary, isPrimary, type ServerState } from '../../../results/state/cluster-state.ts';
+import { hasPrimary, isPrimary } from '../../../results/state/cluster-state.ts';
 import type { Claim } from '../../claim.ts';
 import { between, longWaitMs, nextMs, promotion } from '../../evidence/events.ts';
 import { settingOf, assignment } from '../../evidence/settings.ts';
@@ -8,9 +8,7 @@ import { unfenceHandler, workingFenceHandler } from '../../../software/drbd/advi
 import { reasonOf } from '../../../software/log-lines.ts';
 import { withoutDevice } from '../../../software/drbd/log.ts';
 import { whileStandbys } from '../../rules/current-data.ts';
-
-const volumesOf = ({ replicas }: ServerState) =>
-  Object.values(replicas).flatMap(({ volumes }) => Object.values(volumes));
+import { isOutdated } from '../../../software/drbd/replica.ts';
 
 /**
  * DRBD logs why it does not become primary. On a secondary, it calls the fence-peer handler only for a
@@ -53,7 +51,7 @@ export function refusedPromotion(stall: Stall): Claim[] {
 
 /** DRBD does not promote an outdated disk (drbdsetup(8), outdate). */
 export function outdatedStandby(stall: Stall): Claim[] {
-  return whileStandbys(stall, (server) => volumesOf(server).some(({ disk }) => disk === 'Outdated'))
+  return whileStandbys(stall, ({ replicas }) => Object.values(replicas).some(isOutdated))
     .filter(({ until, server }) => until?.kind !== 'promoted' || until.node !== server)
     .map(({ fromMs, toMs, server }) => ({
       fromMs,

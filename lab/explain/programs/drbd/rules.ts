@@ -28,7 +28,7 @@ export function whyPeerWasDropped(
   run: Run,
 ): 'slow' | 'silent' | undefined {
   const replica = serverAt(run, node, atMs)?.replicas[subject];
-  if (replica?.connection !== 'Connected' || !replica.primary) return undefined;
+  if (replica?.connected !== true || !replica.primary) return undefined;
   // If DRBD cannot even send, it reports a network failure one `timeout` after its last warning.
   const hasWarned =
     atMs - lastMs(run, atMs, { shows: 'request-timed-out', node }) < requestTimeoutMsOf(run.settings) + 1000;

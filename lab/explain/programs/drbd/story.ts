@@ -8,7 +8,7 @@ import { handlerEndMs, slowHandlerMs, whyPeerWasDropped } from './rules.ts';
 import { quorumLossAt } from './quorum.ts';
 import type { Describer, Describers } from '../../story/story-line.ts';
 import { volumeIn } from '../../../software/drbd/log.ts';
-import { drbdOn, sameMs } from '../../story/replicas.ts';
+import { replicaOn, sameMs } from '../../story/replicas.ts';
 
 const replicationLost: Describer = (event, run) => {
   const { node, subject, atMs, kind } = event;
@@ -17,11 +17,11 @@ const replicationLost: Describer = (event, run) => {
   const isToldByPrimary = between(run, atMs - sameMs, atMs + sameMs, { kind }).some(
     (each) => replicaOf(each)?.primary,
   );
-  if (own?.connection !== 'Connected' || (!own.primary && isToldByPrimary)) return undefined;
+  if (own?.connected !== true || (!own.primary && isToldByPrimary)) return undefined;
   const why = whyPeerWasDropped(event, run);
   if (why !== undefined)
     return {
-      text: `${drbdOn(run, node, subject)} gives up on its peer`,
+      text: `${replicaOn(run, node, subject)} gives up on its peer`,
       category: why === 'slow' ? 'trouble' : 'step',
     };
   const isByScenario = lastTriggerMs(run, atMs) > atMs - sameMs;
@@ -30,7 +30,7 @@ const replicationLost: Describer = (event, run) => {
     about: ['incompatible-peer'],
   });
   return {
-    text: `${drbdOn(run, node, subject)} is disconnected`,
+    text: `${replicaOn(run, node, subject)} is disconnected`,
     category: isByScenario ? 'step' : 'detail',
     quotes,
   };
@@ -45,7 +45,7 @@ export const diskFailed: Describer = ({ node, subject, atMs, drbd }, run) => {
     matches(each, { node, subject }) && each.drbd?.['change'] === 'destroy';
   if (drbd?.['disk'] !== 'Failed' || nextMs(run, atMs, isStop) - atMs < sameMs) return undefined;
   const quotes = quotesOf(run, around(atMs, sameMs, 100), { server: node, source: 'kernel' });
-  return { text: `${drbdOn(run, node, subject)} loses its disk`, category: 'trouble', quotes };
+  return { text: `${replicaOn(run, node, subject)} loses its disk`, category: 'trouble', quotes };
 };
 
 const resyncStarted: Describer = ({ node, subject, atMs, drbd }, run) => {
@@ -74,7 +74,7 @@ const handlerCalled: Describer = (event, run) => {
   const toMs = Math.min(endedMs, nextDownMs(run, node, atMs), run.events.at(-1)?.atMs ?? 0);
   if (toMs - atMs < slowHandlerMs) return undefined;
   const length = endedMs < Infinity ? `takes ${inSeconds(endedMs - atMs)}` : 'does not return';
-  const text = `${drbdOn(run, node, volumeIn(event))} runs its handler ${resource}, which ${length}`;
+  const text = `${replicaOn(run, node, volumeIn(event))} runs its handler ${resource}, which ${length}`;
   return { text, category: 'trouble', setting: citeLines(run, resource, node) };
 };
 
@@ -83,9 +83,11 @@ const quorumChanged: Describer = ({ node, subject, atMs, kind }, run) => {
   const hadQuorum = quorumLossAt(run, node, subject, atMs) === undefined;
   if (kind === 'replica-quorum-lost')
     return hadQuorum
-      ? { text: `${drbdOn(run, node, subject)} loses quorum`, category: 'trouble' }
+      ? { text: `${replicaOn(run, node, subject)} loses quorum`, category: 'trouble' }
       : undefined;
-  return hadQuorum ? undefined : { text: `${drbdOn(run, node, subject)} has quorum again`, category: 'step' };
+  return hadQuorum
+    ? undefined
+    : { text: `${replicaOn(run, node, subject)} has quorum again`, category: 'step' };
 };
 
 export const drbdDescribers: Describers = {

@@ -2,7 +2,7 @@ import { inSeconds } from '../../../results/figures.ts';
 import { hasAddress, runningServers } from '../../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../../results/events/timeline.ts';
 import { stoppedBy, type Claim } from '../../claim.ts';
-import { before, between, hasDrbd, longWaitMs, nextMs } from '../../evidence/events.ts';
+import { before, between, hasReplicaEvents, longWaitMs, nextMs } from '../../evidence/events.ts';
 import { around, quotesOf } from '../../evidence/quotes.ts';
 import { citeLines, settingsOf, assignment } from '../../evidence/settings.ts';
 import { atStart, during, type Stall } from '../../evidence/stall.ts';
@@ -102,7 +102,7 @@ function lacksMount(node: string, masterMs: number, stall: Stall): boolean {
   const dueMs = masterMs + longWaitMs;
   if (stall.measurement === undefined)
     return stall.twin?.noDisk !== true && serverAt(stall, node, dueMs)?.mounted === false;
-  return hasDrbd(stall) && nextMs(stall, masterMs, { kind: 'mounted', node }) > dueMs;
+  return hasReplicaEvents(stall) && nextMs(stall, masterMs, { kind: 'mounted', node }) > dueMs;
 }
 
 /**

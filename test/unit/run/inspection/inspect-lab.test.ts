@@ -11,6 +11,7 @@ import {
 } from '../../../../lab/run/inspection/inspect-lab.ts';
 import type { InspectedMachine } from '../../../../lab/run/inspection/replies.ts';
 import { TimeoutError } from '../../../../lab/util/errors.ts';
+import { pacemakerTopics } from '../../../../lab/results/cluster/inspection.ts';
 
 const { signal } = new AbortController();
 
@@ -34,7 +35,12 @@ function clusterOf(hasPacemaker: boolean): { cluster: InspectedCluster; commands
   }));
   const lab = { machines, topology: { nodes } } as unknown as InspectedCluster['lab'];
   return {
-    cluster: { lab, hasPacemaker, serviceAddresses: ['192.0.2.50'], clientAddresses: ['192.0.2.70'] },
+    cluster: {
+      lab,
+      clusterTopics: hasPacemaker ? pacemakerTopics : [],
+      serviceAddresses: ['192.0.2.50'],
+      clientAddresses: ['192.0.2.70'],
+    },
     commands,
   };
 }
