@@ -164,11 +164,11 @@ export interface ServiceStays extends AnyWindow {
   minOutageMs?: number;
   /**
    * The event that ends the outage (default: `fault-lifted`, the fault is healed). `replication-lost`: the
-   * server stops waiting for its peer's replica. `service-started`: the servers had no power, and one of them
-   * has to boot and start the service. `service-restarted`: the repair restarts the service where it is,
-   * which takes up to outageMs.
+   * server stops waiting for its peer's replica. `peer-dead`: the cluster gives up on a silent server.
+   * `service-started`: the servers had no power, and one of them has to boot and start the service.
+   * `service-restarted`: the repair restarts the service where it is, which takes up to outageMs.
    */
-  outageEnds?: 'fault-lifted' | 'replication-lost' | 'service-started' | 'service-restarted';
+  outageEnds?: 'fault-lifted' | 'replication-lost' | 'peer-dead' | 'service-started' | 'service-restarted';
   /** For `service-started`: the settings that make a booted server wait for its peer. */
   waitsFor?: string;
 }

@@ -3,6 +3,7 @@ import { overlapsOf, overlapToleranceMs as toleranceMs, type Overlap } from '../
 import type { HoldingPeriod } from '../results/record.ts';
 import { inSeconds } from '../results/figures.ts';
 import { groupBy } from '../util/group-by.ts';
+import { unseenRoles } from './parts/unseen-roles.ts';
 
 /** Exported for users' own checks. */
 export const overlapToleranceMs = toleranceMs;
@@ -17,12 +18,13 @@ const resources = {
 const kinds = ['address', 'announcement', 'service', 'replica'] as const;
 
 /**
- * Fails if two servers hold the service address, announce it, serve clients or are DRBD primary at the same
+ * Fails if two servers hold the service address, announce it, serve clients or are primary at the same
  * time. A server stops counting once it is fenced, or `lab` has confirmed from outside that it is down.
  */
 export const neverTwoActive: Check = {
   name: 'never-two-active',
-  judge({ tenures: periods, events, clients }) {
+  judge(record) {
+    const { tenures: periods, events, clients } = record;
     const overlaps = longestOfEach(overlapsOf(periods));
     if (overlaps.length > 0) return { verdict: 'fail', message: overlaps.map(describeOverlap).join('; ') };
     if (periods.length === 0)
@@ -39,7 +41,12 @@ export const neverTwoActive: Check = {
         message: `${unwatched.node ?? ''} was not monitored after ${inSeconds(unwatched.atMs)}: ${unwatched.text}`,
       };
     const held = kinds.flatMap((kind) => holdersOf(kind, periods));
-    return { verdict: 'pass', message: `no two servers were active at once: ${held.join('; ')}` };
+    return (
+      unseenRoles(record) ?? {
+        verdict: 'pass',
+        message: `no two servers were active at once: ${held.join('; ')}`,
+      }
+    );
   },
 };
 

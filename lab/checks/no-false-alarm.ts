@@ -1,4 +1,5 @@
 import type { Check } from '../check.ts';
+import { runOf, seesDetection } from '../explain/evidence/run.ts';
 
 /**
  * Checks that no server was given up. The service may stay where it is although that has happened: a server
@@ -6,7 +7,8 @@ import type { Check } from '../check.ts';
  */
 export const noFalseAlarm: Check = {
   name: 'no-false-alarm',
-  judge({ events, faults }) {
+  judge(record) {
+    const { events, faults } = record;
     const fromMs = faults[0]?.injectedMs;
     if (typeof fromMs !== 'number') return { verdict: 'unknown', message: 'no fault was injected' };
     const later = events.filter(({ atMs }) => atMs >= fromMs);
@@ -16,7 +18,10 @@ export const noFalseAlarm: Check = {
       return { verdict: 'fail', message: `${fenced.subject ?? 'a server'} was healthy, but ${what}` };
     }
     const alarm = later.find(({ kind }) => kind === 'peer-dead' || kind === 'became-master');
-    if (alarm === undefined) return { verdict: 'pass', message: 'no server was declared dead' };
-    return { verdict: 'fail', message: `${alarm.node ?? 'a server'} declared its healthy peer dead` };
+    if (alarm !== undefined)
+      return { verdict: 'fail', message: `${alarm.node ?? 'a server'} declared its healthy peer dead` };
+    if (!seesDetection(runOf(record)))
+      return { verdict: 'unknown', message: 'lab cannot see whether a server was declared dead' };
+    return { verdict: 'pass', message: 'no server was declared dead' };
   },
 };

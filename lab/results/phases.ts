@@ -11,7 +11,7 @@ export interface PhaseFacts {
   endsWhen: string;
   /**
    * The line that marks the end of the phase in a timeline (default: `endsWhen`). `{node}` is where it
-   * happened, `{subject}` what the event is about.
+   * happened, `{subject}` what the event is about, and `{replication}` the program that replicates the data.
    */
   happens?: string;
   /** Number of its colour, 1 to 8. Phases that usually follow each other have different ones. */
@@ -143,7 +143,7 @@ const table = {
   promote: {
     label: 'promote disk',
     endsWhen: 'the replica is promoted',
-    happens: 'DRBD on {node} becomes primary',
+    happens: '{replication} on {node} becomes primary',
     colour: 3,
     ends: [['promoted'], ['resource-starting', 'Filesystem'], ['resource-started', 'drbd']],
   },

@@ -32,7 +32,7 @@ interface Detection {
     setting: string;
   };
   /** The first event after a server's silence. `became-master`: it keeps no list of members, and logs no loss. */
-  detectionEndsWith: 'peer-dead' | 'became-master';
+  detectionEndsWith?: 'peer-dead' | 'became-master';
   /** It declares a server dead only after a timeout, even if that server has left cleanly. */
   alwaysWaitsForTimeout?: true;
   /** Set if a standby also waits for a timer after a clean release: for this share of the detection time at most. */

@@ -8,7 +8,6 @@ import type { ManagerProgram } from './manager-program.ts';
 export const unknownManager: ManagerProgram = {
   name: 'other',
   title: 'the cluster manager',
-  detectionEndsWith: 'peer-dead',
   logsOfResources: 'nothing',
   clusterTopics: [],
   remedies: {},

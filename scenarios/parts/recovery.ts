@@ -114,6 +114,9 @@ function mayWaitForFencing(stage: Stage): boolean {
   return (targets.replication.waitsForFencing ?? targets.fences) && hasReplicas(targets);
 }
 
+const lossEndsWith = (stage: Stage): 'replication-lost' | 'peer-dead' =>
+  hasReplicas(stage.faultTargets()) ? 'replication-lost' : 'peer-dead';
+
 /**
  * Returns the window options for losing the standby: no takeover, but writes block until the active server
  * gives up on it.
@@ -122,7 +125,7 @@ export function standbyLossOutage(
   stage: Stage,
   standby: string,
 ): Pick<ServiceStays, 'cause' | 'outageMs' | 'outageEnds'> {
-  return { cause: 'none', outageMs: withoutStandbyMs(stage, standby), outageEnds: 'replication-lost' };
+  return { cause: 'none', outageMs: withoutStandbyMs(stage, standby), outageEnds: lossEndsWith(stage) };
 }
 
 /**
@@ -140,7 +143,7 @@ export async function loseReplica(
   const outageMs = waitsForFencing ? withoutStandbyMs(stage, standby) : replication.silenceMs;
   const from = stage.peerOf(standby);
   await stage.window(
-    { ...label, from, cause: 'none', outageMs, outageEnds: 'replication-lost' },
+    { ...label, from, cause: 'none', outageMs, outageEnds: lossEndsWith(stage) },
     async () => {
       await stage.inject(fault, standby);
       await writersRecover(stage);

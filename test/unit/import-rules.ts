@@ -89,7 +89,7 @@ export const mayImport: Readonly<Record<string, string>> = {
     'lab/results lab/run/cluster lab/run/inspection lab/run/observe lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/store lab/util',
   // It may import no provider and no fault, so nothing that changes a machine is within its reach.
   'lab/real-cluster':
-    'lab/machines lab/own-cluster lab/probe.ts lab/results lab/run/analysis lab/run/inspection lab/run/observe lab/run/record lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
+    'lab/machines lab/own-cluster lab/probe.ts lab/results lab/results/state lab/run/analysis lab/run/inspection lab/run/observe lab/run/record lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
   'lab/campaigns/workers':
     'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/cluster lab/run/inspection ' +
     'lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/stack.ts lab/util',

@@ -29,7 +29,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   'never-two-active': {
     question: 'Was only one server active at a time?',
     failsIf: 'two servers [held the service](measurement-reference.md#who-held-the-service) at once',
-    unknownIf: 'a capture or monitor broke off, or no active server was seen',
+    unknownIf: 'a capture or monitor broke off, or `lab` could not see which server was active or primary',
   },
   'stall-within-budget': {
     question: 'Did the clients continue in time?',
@@ -66,12 +66,12 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   'service-stays': {
     question: 'Did the cluster ride out a minor fault?',
     failsIf: 'another server took over, even briefly',
-    unknownIf: 'no active server was seen',
+    unknownIf: '`lab` could not see which server was active or primary',
   },
   'no-false-alarm': {
     question: 'Did every server count as alive throughout a pause?',
     failsIf: 'a server was declared dead or fenced, or reset itself',
-    unknownIf: 'no fault was injected',
+    unknownIf: 'no fault was injected, or `lab` cannot read the log of the cluster manager',
   },
   'replicas-identical': {
     question: 'Do both servers have the same data at the end?',

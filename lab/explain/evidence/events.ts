@@ -1,5 +1,6 @@
-import { type TimelineEvent, isFromReplica } from '../../results/events/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { replicaShows } from '../../software/replications.ts';
+import { isFromReplica } from '../../results/state/replica-state.ts';
 
 interface WithEvents {
   /** In order of time. */

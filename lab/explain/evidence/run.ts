@@ -39,7 +39,6 @@ function foreignSubjects(service: ServiceFacts | undefined, others: readonly Ser
 }
 
 function buildRun(record: RunRecord, foreign: readonly string[]): Run {
-  const { settings, twin, clients, cluster, inspections, measurement, healthyLogs } = record;
   const isOwn = ({ subject = '' }: TimelineEvent): boolean => !foreign.includes(subject);
   // This version of lab may know more log lines than the one that recorded the run.
   const lines = [...record.events, ...(record.logs ?? [])]
@@ -49,17 +48,12 @@ function buildRun(record: RunRecord, foreign: readonly string[]): Run {
     (a, b) => a.atMs - b.atMs,
   );
   const history = historyOf(foreign.length === 0 ? record : { events: record.events.filter(isOwn) });
-  const programs = { manager: managerNamed(cluster.manager), replication: replicationIn(record.events) };
-  return {
-    settings,
-    twin,
-    clients,
-    cluster,
-    inspections,
-    measurement,
-    healthyLogs,
-    ...programs,
-    events,
-    history,
-  };
+  const manager = managerNamed(record.cluster.manager);
+  return { ...record, manager, replication: replicationIn(record.events), events, history };
+}
+
+/** Returns true if lab would see that a server misses or finds another one. Otherwise, silence proves nothing. */
+export function seesDetection({ manager, events }: Run): boolean {
+  const isAboutPeer = ({ kind }: TimelineEvent): boolean => kind === 'peer-dead' || kind === 'peer-active';
+  return manager.detectionEndsWith !== undefined || events.some(isAboutPeer);
 }

@@ -13,6 +13,7 @@ import {
 } from './events.ts';
 import { clockErrorMs, during, type Stall } from './stall.ts';
 import { nextDownMs, serverAt, stateAt, type Span } from './states.ts';
+import { seesDetection } from './run.ts';
 
 /** A part of a stall in which one server tries to take the service over. */
 export interface Takeover extends Span {
@@ -137,7 +138,8 @@ function causeOf(stall: Stall, to: string, lead: Span): TakeoverSteps['cause'] {
   const isDeclaredDead =
     before(stall, lead.toMs + clockErrorMs, { kind: ['peer-dead', 'peer-active'], node: to })?.kind ===
     'peer-dead';
-  return isDeclaredDead || detectionEndsWith !== 'peer-dead' ? 'node-lost' : 'planned';
+  const wouldBeDeclared = seesDetection(stall) && detectionEndsWith !== 'became-master';
+  return isDeclaredDead || !wouldBeDeclared ? 'node-lost' : 'planned';
 }
 
 /**
@@ -156,11 +158,9 @@ export function describedTakeovers({ cluster, service }: Stall): TakeoverSteps[]
 
 function usualSteps(stall: Stall, cause: TakeoverSteps['cause'], node: string): Step[] {
   const first = cause === 'node-lost' ? stepsAfterLoss(stall, node) : [releaseStep(stall, node)];
-  return [
-    ...first,
-    { name: promotionPhaseOf(stall), ends: [{ kind: 'promoted', node }] },
-    serveStep(stall, node),
-  ];
+  const hasRoles = before(stall, Infinity, { kind: 'promoted' }) !== undefined;
+  const promote = hasRoles ? [{ name: promotionPhaseOf(stall), ends: [{ kind: 'promoted', node }] }] : [];
+  return [...first, ...promote, serveStep(stall, node)];
 }
 
 /** A shared disk is mounted instead of promoted, and a service without a disk only gets its address. */

@@ -1,4 +1,4 @@
-import { type TimelineEvent, isFromReplica } from '../../results/events/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import {
   afterPowerLoss,
   hasFault,
@@ -7,7 +7,12 @@ import {
   type ServerState,
 } from '../../results/state/cluster-state.ts';
 import { restarts, type FaultEffects } from '../../results/events/fault-effects.ts';
-import { healthyReplica, stoppedReplica, type ReplicaState } from '../../results/state/replica-state.ts';
+import {
+  healthyReplica,
+  stoppedReplica,
+  type ReplicaState,
+  isFromReplica,
+} from '../../results/state/replica-state.ts';
 import { isReplicatedDevice, replicationIn } from '../../software/replications.ts';
 
 type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) => void;

@@ -2,7 +2,8 @@ import { groupBy } from '../../util/group-by.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import { inSeconds } from '../../results/figures.ts';
 import { reasonsIn, withoutNumbers, type Quote } from '../../software/log-lines.ts';
-import { type TimelineEvent, isFromReplica } from '../../results/events/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { isFromReplica } from '../../results/state/replica-state.ts';
 
 /** An action that the cluster repeats, while nothing new happens. */
 export interface Loop {

@@ -2,7 +2,16 @@ import { inSeconds } from '../../results/figures.ts';
 import { isInSync } from '../../results/state/replica-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
-import { after, before, between, longWaitMs, managerActivity, matches, nextMs } from '../evidence/events.ts';
+import {
+  after,
+  before,
+  between,
+  longWaitMs,
+  managerActivity,
+  matches,
+  nextMs,
+  type Pattern,
+} from '../evidence/events.ts';
 import { progress } from '../evidence/progress.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { serverAt } from '../evidence/states.ts';
@@ -44,7 +53,9 @@ export function lastingFault(stall: Stall): Claim[] {
         : [];
     }
     if (!endsWithStall(fault, liftedMs, stall)) return [];
-    const because = 'the cluster neither restarts nor moves the service while the fault lasts';
+    const because = seesActions(stall)
+      ? 'the cluster neither restarts nor moves the service while the fault lasts'
+      : 'the service does not return while the fault lasts';
     return [
       {
         ...claim,
@@ -57,6 +68,11 @@ export function lastingFault(stall: Stall): Claim[] {
   });
 }
 
+const seesActions = ({ manager }: Stall): boolean => manager.logsOfResources !== 'nothing';
+
+/** What lab sees of a cluster manager's work, even if it cannot read its log. */
+const effectsOfActions: Pattern[] = [progress, { kind: ['address-removed', 'demoted', 'fenced'] }];
+
 /**
  * Returns what the cluster first did about a fault. If the service simply continues on its server when the fault
  * ends, it does not matter that the cluster has noticed the fault.
@@ -66,9 +82,14 @@ function reactionTo({ atMs }: TimelineEvent, liftedMs: number, stall: Stall): Ti
   const isRiddenOut =
     isOverAtOnce && between(stall, atMs, stall.endMs, progress, { kind: 'fenced' }).length === 0;
   const notices = ['peer-late', 'token-lost', ...(isRiddenOut ? ['peer-dead', 'quorum-lost'] : [])];
-  return after(stall, atMs, (each) => matches(each, managerActivity) && !notices.includes(each.kind), {
-    shows: 'monitor-result',
-  });
+  const isActivity: Pattern = (each) => matches(each, managerActivity) && !notices.includes(each.kind);
+  return after(
+    stall,
+    atMs,
+    isActivity,
+    { shows: 'monitor-result' },
+    ...(seesActions(stall) ? [] : effectsOfActions),
+  );
 }
 
 /**

@@ -15,6 +15,7 @@ import { citeLines, joinNotes, msOf, settingNames, settingOf } from '../evidence
 import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, spansWhere, type StateSpan } from '../evidence/states.ts';
 import { managerNamed } from '../../software/managers.ts';
+import { seesDetection } from '../evidence/run.ts';
 
 const powerOf = ({ servers }: ClusterState): ServerState['power'][] =>
   Object.values(servers).map(({ power }) => power);
@@ -48,6 +49,7 @@ const bootsTogetherMs = 15_000;
 
 /** After a boot, a server starts nothing until it has seen its peer, or its timers have expired. */
 export function startAfterBoot(stall: Stall): Claim[] {
+  if (!seesDetection(stall)) return [];
   const isStarting = (state: ClusterState, test: (servers: ServerState[]) => boolean): boolean => {
     const running = Object.values(state.servers).filter(({ power }) => power === 'up');
     const current = running.filter((server) => couldServe(server, stall.startMs));

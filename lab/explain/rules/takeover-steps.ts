@@ -1,7 +1,7 @@
 import type { Step } from '../../results/cluster/cluster-facts.ts';
 import { differsBetweenFiles } from '../../results/implied-settings.ts';
 import { isClientPhase } from '../../results/phases.ts';
-import { type TimelineEvent, isFromReplica } from '../../results/events/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
 import {
   begunMsOf,
@@ -20,6 +20,8 @@ import { inFilesOf, joinNotes, settingOf, settingsOf } from '../evidence/setting
 import { clockErrorMs, type Stall } from '../evidence/stall.ts';
 import { idleSpans, lengthOf, nextDownMs, type Span } from '../evidence/states.ts';
 import { endsStep, takeoversIn, type Takeover } from '../evidence/takeovers.ts';
+import { seesDetection } from '../evidence/run.ts';
+import { isFromReplica } from '../../results/state/replica-state.ts';
 
 /**
  * The steps of a takeover, up to the start of the service. Each lasts from the end of the previous one to the
@@ -166,8 +168,9 @@ function earliestStartMs(name: string, span: Span, stall: Stall): number {
   if (name === 'held-up') return lengthOf(span) > longestHoldUpMs || fromMs > stall.startMs ? toMs : fromMs;
   if (name === 'fence') return Math.max(fencingBeganMs(span, stall), repairMs(span, stall));
   if (logsOfResources === 'takeover') return lengthOf(span) > longestScriptMs ? toMs : repairMs(span, stall);
-  if (logsOfResources === 'nothing' && stall.measurement !== undefined && !isSeenToBegin(name, span, stall))
-    return toMs;
+  // A step may only take all the time since the previous one if lab has seen that one, and a stack describes both.
+  const mayHideOthers = stall.measurement !== undefined || !seesDetection(stall);
+  if (logsOfResources === 'nothing' && mayHideOthers && !isSeenToBegin(name, span, stall)) return toMs;
   const runsOnItsOwn =
     ['manager-restart', 'form'].includes(name) || lastMs(stall, toMs, { kind: 'vm-started' }) > 0;
   if (logsOfResources === 'nothing' || runsOnItsOwn) return repairMs(span, stall);

@@ -1,16 +1,12 @@
 import type { Step, StepEnd, TakeoverSteps } from '../../results/cluster/cluster-facts.ts';
-import {
-  eventsDuring,
-  type Period,
-  type TimelineEvent,
-  isFromReplica,
-} from '../../results/events/timeline.ts';
+import { eventsDuring, type Period, type TimelineEvent } from '../../results/events/timeline.ts';
 import type { SeenTakeover } from '../../results/measurement.ts';
 import type { HoldingPeriod } from '../../results/record.ts';
 import { holdingPeriodsOf } from '../../run/analysis/service-holders.ts';
 import type { Settings } from '../../stack.ts';
 import type { ManagerProgram } from '../../software/manager-program.ts';
 import { replicaShows } from '../../software/replications.ts';
+import { isFromReplica } from '../../results/state/replica-state.ts';
 
 /** Who held the address and the primary role. */
 export interface HeldRoles {
@@ -149,7 +145,7 @@ function stepsAfterLoss(to: string, evidence: TakeoverEvidence): Step[] {
 }
 
 function detectionStep(to: string, { manager, knowsDetection, settings }: TakeoverEvidence): Step {
-  const ends = [{ kind: manager.detectionEndsWith, node: to }];
+  const ends = [{ kind: manager.detectionEndsWith ?? 'peer-dead', node: to }];
   const setting = ['deadtime', 'token', 'advert_int', 'drbd.ping-int'].find((name) => name in settings);
   if (!knowsDetection || setting === undefined) return { name: 'detect', ends };
   const missed = settings['down_timer_adverts'];

@@ -50,9 +50,6 @@ export const TimelineEvent = z.strictObject({
 });
 export type TimelineEvent = z.infer<typeof TimelineEvent>;
 
-/** Returns true for an event from the monitor of a replication, as opposed to a line of a log. */
-export const isFromReplica = ({ source }: TimelineEvent): boolean => source === 'drbd';
-
 export function eventsDuring(events: readonly TimelineEvent[], { startMs, endMs }: Period): TimelineEvent[] {
   return events.filter(({ atMs }) => atMs >= startMs && atMs <= endMs);
 }

@@ -1,3 +1,5 @@
+import type { TimelineEvent } from '../events/timeline.ts';
+
 /** The state of one replica. Until its replication reports a problem, it counts as having none. */
 export interface ReplicaState extends ReplicaHealth {
   primary: boolean;
@@ -41,3 +43,6 @@ export const stoppedReplica = (): ReplicaHealth => ({
 });
 
 export const isInSync = ({ sync }: ReplicaHealth): boolean => sync === 'confirmed' || sync === 'assumed';
+
+/** Returns true for an event from the monitor of a replication, as opposed to a line of a log. */
+export const isFromReplica = ({ source }: TimelineEvent): boolean => source === 'drbd';

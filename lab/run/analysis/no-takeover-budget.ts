@@ -9,6 +9,7 @@ type Outage = Pick<ServiceStays, 'outageMs' | 'outageEnds'>;
 const outageCauses = {
   'fault-lifted': 'the fault itself',
   'replication-lost': 'the time that DRBD waits for a silent peer',
+  'peer-dead': 'the time that the cluster waits for a silent server',
   'service-started': 'allowance for a boot, the wait for the other server, and the start of the service',
   'service-restarted': 'allowance for restarting the service to repair it',
 } as const;
@@ -27,9 +28,10 @@ export function noTakeoverBudget({ outageMs, outageEnds = 'fault-lifted' }: Outa
     const ownPhase = outageEnds === 'service-restarted' ? 'restart' : 'outage';
     const phases = outageEnds === 'service-started' ? startPhases : [ownPhase];
     terms.push({ name: 'outage', seconds, from: outageCauses[outageEnds], phases });
-    // Allow for TCP back-off, except after `replication-lost`: the server kept its connections, and answers
+    // Allow for TCP back-off, except after the loss of a peer: the server kept its connections, and answers
     // at once.
-    if (outageEnds !== 'replication-lost') terms.push(retransmissionTerm(seconds));
+    if (outageEnds !== 'replication-lost' && outageEnds !== 'peer-dead')
+      terms.push(retransmissionTerm(seconds));
   }
   terms.push({
     name: 'no takeover',

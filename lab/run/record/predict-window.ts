@@ -6,6 +6,7 @@ import type { Settings, Stack } from '../../stack.ts';
 import type { OpenedWindow } from '../stage/stage-windows.ts';
 import { sum } from '../../results/figures.ts';
 import { mainWorkload } from '../../stack/lookups.ts';
+import { hasReplicas } from '../../stack/fault-targets.ts';
 
 /** The run whose stalls are predicted. `record` has the fields that an earlier run must match to be used. */
 export interface PredictedRun {
@@ -66,7 +67,9 @@ export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings)
     clients: {
       mostSeconds: (outageSeconds) => outageSeconds + 5,
       grows: window.outageMs !== undefined,
-      from: 'the back-off of TCP, and the time for which DRBD blocks writes while it reconnects',
+      from: hasReplicas(stack.faultTargets(settings))
+        ? 'the back-off of TCP, and the time for which DRBD blocks writes while it reconnects'
+        : 'the back-off of TCP',
     },
     settings: [],
   };

@@ -10,6 +10,7 @@ import { retriesIn } from '../../../lab/advice/estimated-stall.ts';
 import { phaseParts, unattributed, type PhasePart } from '../phase-parts.ts';
 import { expectsNoTakeover } from '../../../lab/results/clients/window-stall.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
+import { replicationIn } from '../../../lab/software/replications.ts';
 
 /** Frames that follow each other within this time belong to one attempt. */
 const sameAttemptSeconds = 0.1;
@@ -36,10 +37,11 @@ export function partsOf(window: Window, record: RunRecord): ExplainedPart[] {
   const { events } = record;
   if (window.stallSeconds === null || window.stallSeconds === 0) return [];
   const parts = phaseParts(window);
+  const replication = replicationIn(events).title;
   return parts.map((part, i) => {
     const endEvent = events.find(({ kind, atMs }) => kind !== 'log' && atMs === window.phases[i]?.endMs);
     const event = eventOf(part, part === parts.at(-1), window.worst ?? 'the client', endEvent);
-    const words = explainPart(part, event);
+    const words = explainPart(part, event.replace('{replication}', replication));
     // Of a real cluster, lab may have seen too little to know that the service stayed.
     if (expectsNoTakeover(window) && record.measurement === undefined)
       return { ...words, sentence: `The service did not have to move${causeOf(window, record)}.` };
@@ -127,7 +129,7 @@ function interruptionBy({ kind, text, node = '' }: TimelineEvent, phase: string)
   if (kind === 'window-closed') return 'the window ends';
   if (kind === 'fault-injected' || kind === 'node-lost') return text;
   const isWaitForReplica = kind === 'replication-lost' && ['outage', 'trouble'].includes(phase);
-  return isWaitForReplica ? `DRBD on ${node} is disconnected` : undefined;
+  return isWaitForReplica ? `{replication} on ${node} is disconnected` : undefined;
 }
 
 /** Tells the normal end of a phase with the names of its machines; undefined if the event lacks them. */

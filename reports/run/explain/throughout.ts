@@ -1,18 +1,20 @@
 import type { RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
-import { listed, moment } from '../../shared/figures.ts';
+import { listed, moment, capitalised } from '../../shared/figures.ts';
 import { overlapsOf } from '../../../lab/results/cluster/overlaps.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
+import { replicationIn } from '../../../lab/software/replications.ts';
+import { drbdFacts } from '../../../lab/software/drbd/facts.ts';
 
 /** The things that only one server should hold at a time, in the order in which they are reported. */
 export const holdingKinds = ['address', 'announcement', 'service', 'replica'] as const;
 
 /** `byTwo` completes the sentence "Both servers ...". */
-const holdingWords = {
+const holdingWordsFor = (primary: string) => ({
   address: { title: 'Service address', byTwo: 'used the service address' },
   announcement: { title: 'Service address in ARP', byTwo: 'announced the service address by ARP' },
   service: { title: 'Answers to clients', byTwo: 'answered clients' },
-  replica: { title: 'DRBD primary', byTwo: 'were DRBD primary' },
-};
+  replica: { title: capitalised(primary), byTwo: `were ${primary}` },
+});
 
 /** Reports who held the service, what happened to the file lock, and the delay of the first fault. */
 export function throughoutSentences(record: RunRecord): string[] {
@@ -20,13 +22,16 @@ export function throughoutSentences(record: RunRecord): string[] {
 }
 
 export function delaySentences({ blow: delay }: RunRecord): string[] {
-  if (delay === null) return [];
+  if (delay === null || delay.heartbeatIntervalMs === 0) return [];
   return [
     `The first fault was delayed by ${shortSeconds(delay.waitMs / 1000)}, a random fraction of the ${shortSeconds(delay.heartbeatIntervalMs / 1000)} between two heartbeats (seed ${delay.seed}, run ${delay.run} of ${delay.of}).`,
   ];
 }
 
-function holderSentences({ tenures: periods, durationMs, checks, measurement }: RunRecord): string[] {
+function holderSentences(record: RunRecord): string[] {
+  const { tenures: periods, durationMs, checks, measurement, twin, events } = record;
+  // A twin reports its shared disk or its address as if that were a replica of DRBD.
+  const holdingWords = holdingWordsFor((twin === undefined ? replicationIn(events) : drbdFacts).primaryTitle);
   const overlaps = overlapsOf(periods);
   const hasGaps = checks.some(({ name, verdict }) => name === 'never-two-active' && verdict === 'unknown');
   const watched = holdingKinds.filter((of) => periods.some((period) => period.of === of));

@@ -133,6 +133,11 @@ export const cases: CheckCases = {
     },
   ],
   leavesUnknown: [
+    {
+      what: 'one holder of the address, without the roles of the servers',
+      record: exampleRecord({ tenures: [held('address', 'nfs01', 0, 9000)], events: [] }),
+    },
+
     { what: 'a run in which nobody was watched', record: brokenRecord() },
     {
       what: 'a server whose role was not watched to the end',

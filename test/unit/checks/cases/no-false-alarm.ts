@@ -1,6 +1,7 @@
 import { event } from '../../../fakes/cluster-events.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import type { CheckCases } from '../check-cases.ts';
+import { noClusterFacts } from '../../../../lab/results/cluster/cluster-facts.ts';
 
 const withEvents = (...events: ReturnType<typeof event>[]) => exampleRecord({ events });
 
@@ -14,5 +15,11 @@ export const cases: CheckCases = {
     { what: 'a standby that the woken server has fenced', record: withEvents(event(60, 'nfs01', 'fenced')) },
     { what: 'a second master of keepalived', record: withEvents(event(60, 'nfs02', 'became-master')) },
   ],
-  leavesUnknown: [{ what: 'no fault', record: exampleRecord({ faults: [] }) }],
+  leavesUnknown: [
+    {
+      what: 'a manager whose log lab cannot read',
+      record: exampleRecord({ cluster: noClusterFacts, events: [] }),
+    },
+    { what: 'no fault', record: exampleRecord({ faults: [] }) },
+  ],
 };

@@ -35,5 +35,11 @@ export const cases: CheckCases = {
       ),
     },
   ],
-  leavesUnknown: [{ what: 'no active server', record: withPeriods() }],
+  leavesUnknown: [
+    {
+      what: 'an address that stayed, without the roles of the servers',
+      record: exampleRecord({ tenures: [held('address', 'nfs01', '192.0.2.1')], events: [] }),
+    },
+    { what: 'no active server', record: withPeriods() },
+  ],
 };

@@ -3,14 +3,17 @@ import { takeoversIn } from '../../../../lab/explain/evidence/takeovers.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import type { Stack } from '../../../../lab/stack.ts';
 import { eventAt, serviceAddress, stallIn } from '../../../fixtures/one-stall.ts';
+import { fakeManager } from '../../../fakes/stack.ts';
 
 /** Each takeover has one step, whose name tells which takeover it is. */
 const phases: Stack['phases'] = ({ cause, to, restarts }) => [
   { name: `${restarts ? 'restart' : cause} to ${to}`, matches: () => false },
 ];
 
+const manager: Stack['manager'] = () => ({ ...fakeManager, name: 'heartbeat' });
+
 function seen(events: TimelineEvent[], open = false): string[] {
-  const stall = stallIn({ startMs: 5000, endMs: 30_000, open, events, stack: { phases } });
+  const stall = stallIn({ startMs: 5000, endMs: 30_000, open, events, stack: { phases, manager } });
   return takeoversIn(stall).flatMap(({ steps }) => steps.map(({ name }) => name));
 }
 
