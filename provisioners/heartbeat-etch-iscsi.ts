@@ -8,7 +8,7 @@ import { layout, topology } from './heartbeat-etch-iscsi/layout.ts';
 import { periodPlan } from './heartbeat-etch-iscsi/period.ts';
 import { settings, validate, targetOf } from './heartbeat-etch-iscsi/settings.ts';
 import { termsOf } from './model/budget.ts';
-import type { ClusterModel, Part, Reachable } from './model/cluster-model.ts';
+import type { ClusterModel, ServicePart, Reachable } from './model/cluster-model.ts';
 import { addressPart, mountPart } from './model/parts.ts';
 import { queryServers, serverNames } from './model/server-state.ts';
 import { stackOf } from './model/stack-of.ts';
@@ -26,7 +26,7 @@ import { nfsdPart } from './parts/nfs/service.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
 /** The iSCSI target counts as a part of the service only if haresources lists it. */
-const targetPart: Part = {
+const targetPart: ServicePart = {
   commands: { resources: 'cat /etc/ha.d/haresources', tgt: 'systemctl is-active tgt.service' },
   read: (output) => {
     const here = output('tgt') === 'active';

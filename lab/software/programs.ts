@@ -32,8 +32,8 @@ const topics = {
   ...linuxWording.topics,
 };
 
-export type Topic = keyof typeof topics;
+export type LogTopic = keyof typeof topics;
 
 /** Returns true if a line is about one of these topics. */
-export const isAbout = ({ text }: Pick<LogLine, 'text'>, wanted: readonly Topic[]): boolean =>
+export const isAbout = ({ text }: Pick<LogLine, 'text'>, wanted: readonly LogTopic[]): boolean =>
   wanted.some((topic) => topics[topic].test(text));

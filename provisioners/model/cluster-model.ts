@@ -140,7 +140,7 @@ export interface ServiceModel {
    * A server counts as active if it has all these parts and is DRBD Primary. A part that a setting has
    * disabled stays in the list, but is ignored.
    */
-  parts: readonly Part[];
+  parts: readonly ServicePart[];
   /** An additional health check of the active server. */
   whileActive?: ((server: string) => Reading<Health>) | undefined;
   /** Monitors to run on each server, in addition to the monitors of DRBD, the kernel and the manager. */
@@ -210,7 +210,7 @@ export interface Reading<T> {
  * Something that the active server has, e.g. an address. `read` returns whether this server has it (`here`)
  * and a description for messages (`found`), or undefined if the server's configuration does not use the part.
  */
-export interface Part extends Reading<{ here: boolean; found: string } | undefined> {
+export interface ServicePart extends Reading<{ here: boolean; found: string } | undefined> {
   allowedOnStandby?: boolean;
 }
 

@@ -1,5 +1,5 @@
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
-import type { Part } from './cluster-model.ts';
+import type { ServicePart } from './cluster-model.ts';
 
 /**
  * Describes a part of a service, such as its address or mount. A server has the part if the output of
@@ -10,7 +10,7 @@ export function partCheckedBy(
   command: string,
   pattern: { test(output: string): boolean },
   [present, absent]: readonly [string, string],
-): Part {
+): ServicePart {
   return {
     commands: { [name]: command },
     read: (output) => {
@@ -20,7 +20,7 @@ export function partCheckedBy(
   };
 }
 
-export function addressPart(address: string): Part {
+export function addressPart(address: string): ServicePart {
   const messages = [`has ${address}`, `lacks ${address}`] as const;
   return partCheckedBy(
     'addresses',
@@ -34,7 +34,7 @@ export function addressPart(address: string): Part {
  * Returns a part that is present while `directory` is mounted: from `device` if given, otherwise from any
  * device.
  */
-export function mountPart(directory: string, device?: string): Part {
+export function mountPart(directory: string, device?: string): ServicePart {
   const isMount = ([source, target]: string[]): boolean =>
     target === directory && source === (device ?? source);
   return partCheckedBy(
@@ -55,7 +55,7 @@ export function listensCommand(port: number, grepFlags = '-s'): string {
 }
 
 /** Returns a part that is present while a TCP port is open. The daemon may run on all servers. */
-export function portPart(port: number): Part {
+export function portPart(port: number): ServicePart {
   const messages = [`port ${port} open`, `port ${port} closed`] as const;
   return { ...partCheckedBy(`port${port}`, listensCommand(port), / 0A /, messages), allowedOnStandby: true };
 }

@@ -5,7 +5,7 @@ import { between, matches, type Pattern } from './events.ts';
 import { isAboutLostPeer, wasLoggedWhenHealthy } from './routine.ts';
 import type { Run } from './run.ts';
 import { stateAt, type Span } from './states.ts';
-import { isAbout, type Topic } from '../../software/programs.ts';
+import { isAbout, type LogTopic } from '../../software/programs.ts';
 
 interface QuoteFilter {
   /** Default: all servers. */
@@ -16,7 +16,7 @@ interface QuoteFilter {
    */
   resource?: string | undefined;
   /** Takes only the lines about one of these topics. */
-  about?: readonly Topic[];
+  about?: readonly LogTopic[];
   source?: 'kernel';
   without?: readonly TimelineEvent[];
 }

@@ -38,7 +38,7 @@ function changesIn(events: RunRecord['events']): StateChange[] {
 }
 
 /** A time in which the state did not change. */
-export interface Period {
+export interface StatePeriod {
   fromMs: number;
   toMs: number;
   state: ClusterState;
@@ -46,7 +46,7 @@ export interface Period {
   until: StateChange | undefined;
 }
 
-export function periodsOf(history: readonly StateChange[], startMs: number, endMs: number): Period[] {
+export function periodsOf(history: readonly StateChange[], startMs: number, endMs: number): StatePeriod[] {
   const during = history.filter(({ event }) => event.atMs > startMs && event.atMs < endMs);
   const first = history.findLast(({ event }) => event.atMs <= startMs)?.state ?? history[0]?.before;
   if (first === undefined) return [];
@@ -62,11 +62,11 @@ export function periodsOf(history: readonly StateChange[], startMs: number, endM
 const monitorsStartMs = 2000;
 
 /** Returns the periods in which a server ran without its monitors, so that its state is unknown. */
-export function blindPeriods(periods: readonly Period[]): Period[] {
+export function blindPeriods(periods: readonly StatePeriod[]): StatePeriod[] {
   // A server that lab cannot reach may still serve, unless the cluster has given it up.
   const isUnseen = ({ power, watched, declaredDead }: ServerState): boolean =>
     power === 'unreachable' ? !declaredDead : power === 'up' && !watched;
-  const isBlind = ({ state }: Period): boolean => Object.values(state.servers).some(isUnseen);
+  const isBlind = ({ state }: StatePeriod): boolean => Object.values(state.servers).some(isUnseen);
   return periods.filter((period, n) => {
     const fromMs = periods.slice(0, n).findLast((each) => !isBlind(each))?.toMs ?? periods[0]?.fromMs ?? 0;
     const toMs = periods.slice(n).find((each) => !isBlind(each))?.fromMs ?? periods.at(-1)?.toMs ?? 0;

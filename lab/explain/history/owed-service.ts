@@ -5,7 +5,7 @@ import {
   runningServers,
   type ClusterState,
 } from '../../results/state/cluster-state.ts';
-import { blindPeriods, periodsOf, type Period, type StateChange } from './history.ts';
+import { blindPeriods, periodsOf, type StatePeriod, type StateChange } from './history.ts';
 
 /**
  * Returns the seconds of a stall in which no server could safely take over: each running server either lacked
@@ -40,7 +40,7 @@ export function secondsWithoutSafeServer(
  */
 export function takenDownByCluster(
   history: readonly StateChange[],
-  { state, fromMs }: Pick<Period, 'state' | 'fromMs'>,
+  { state, fromMs }: Pick<StatePeriod, 'state' | 'fromMs'>,
   sinceMs: number,
 ): string[] {
   return Object.entries(state.servers).flatMap(([name, server]) => {

@@ -1,7 +1,7 @@
 import type { Health } from '../../../lab/stack.ts';
 import type { Daemon } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import type { Clients, Part, Reading, ServiceModel } from '../../model/cluster-model.ts';
+import type { Clients, ServicePart, Reading, ServiceModel } from '../../model/cluster-model.ts';
 import { addressPart, mountPart, partCheckedBy } from '../../model/parts.ts';
 import { replicaFileReader, printEncoded, type Replica } from '../../model/replicas.ts';
 import { clientKernelLog, clientsReadEachOther, filesIn, onEachClient } from '../cluster/clients.ts';
@@ -24,7 +24,7 @@ import {
  */
 export const mountDaemon: Daemon = { process: 'rpc.mountd', service: 'nfs-mountd', startsAlone: true };
 
-export const nfsdPart: Part = {
+export const nfsdPart: ServicePart = {
   commands: { threads: 'cat /proc/fs/nfsd/threads' },
   read: (output) => {
     const threads = Number(output('threads')) || 0;
@@ -33,7 +33,7 @@ export const nfsdPart: Part = {
 };
 
 /** Checks whether a server exports one of `paths`. */
-export function exportPart(paths: readonly string[]): Part {
+export function exportPart(paths: readonly string[]): ServicePart {
   const isListed = (table: string): boolean => paths.some((path) => `\n${table}`.includes(`\n${path}\t`));
   return {
     ...partCheckedBy('etab', 'cat /var/lib/nfs/etab', { test: isListed }, ['exports', 'exports nothing']),
