@@ -49,7 +49,8 @@ const bootsTogetherMs = 15_000;
 
 /** After a boot, a server starts nothing until it has seen its peer, or its timers have expired. */
 export function startAfterBoot(stall: Stall): Claim[] {
-  if (!seesDetection(stall)) return [];
+  const isKnownToWait = seesDetection(stall) || Object.keys(stall.cluster.startupTimers).length > 0;
+  if (!isKnownToWait) return [];
   const isStarting = (state: ClusterState, test: (servers: ServerState[]) => boolean): boolean => {
     const running = Object.values(state.servers).filter(({ power }) => power === 'up');
     const current = running.filter((server) => couldServe(server, stall.startMs));

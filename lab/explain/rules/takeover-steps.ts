@@ -19,7 +19,7 @@ import {
 import { inFilesOf, joinNotes, settingOf, settingsOf } from '../evidence/settings.ts';
 import { clockErrorMs, type Stall } from '../evidence/stall.ts';
 import { idleSpans, lengthOf, nextDownMs, type Span } from '../evidence/states.ts';
-import { endsStep, takeoversIn, type Takeover } from '../evidence/takeovers.ts';
+import { endsStep, takeoversIn, type Takeover, describedTakeovers } from '../evidence/takeovers.ts';
 import { seesDetection } from '../evidence/run.ts';
 import { isFromReplica } from '../../results/state/replica-state.ts';
 
@@ -168,8 +168,9 @@ function earliestStartMs(name: string, span: Span, stall: Stall): number {
   if (name === 'held-up') return lengthOf(span) > longestHoldUpMs || fromMs > stall.startMs ? toMs : fromMs;
   if (name === 'fence') return Math.max(fencingBeganMs(span, stall), repairMs(span, stall));
   if (logsOfResources === 'takeover') return lengthOf(span) > longestScriptMs ? toMs : repairMs(span, stall);
-  // A step may only take all the time since the previous one if lab has seen that one, and a stack describes both.
-  const mayHideOthers = stall.measurement !== undefined || !seesDetection(stall);
+  // Unless a stack describes the steps, or lab sees the detection, there may be others before this one.
+  const isGuessed = describedTakeovers(stall).length === 0 && !seesDetection(stall);
+  const mayHideOthers = stall.measurement !== undefined || isGuessed;
   if (logsOfResources === 'nothing' && mayHideOthers && !isSeenToBegin(name, span, stall)) return toMs;
   const runsOnItsOwn =
     ['manager-restart', 'form'].includes(name) || lastMs(stall, toMs, { kind: 'vm-started' }) > 0;

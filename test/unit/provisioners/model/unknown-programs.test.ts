@@ -145,7 +145,7 @@ describe('a stack with an unknown manager and replication', () => {
 
   it('runs the scenarios that need no knowledge of its programs, and skips the others', () => {
     const suited = scenarios
-      .filter(({ unsuited }) => unsuited?.({ stack, settings: {} }) === undefined)
+      .filter((scenario) => scenario.unsuited?.({ stack, settings: {} }) === undefined)
       .map(({ name }) => name);
     expect(suited).to.include.members([
       'hard-halt',
