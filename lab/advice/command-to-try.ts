@@ -2,7 +2,7 @@ import { maxStallIn, type RunRecord } from '../results/record.ts';
 import { shellQuote } from '../util/programs/shell-quote.ts';
 
 /**
- * Returns the command that repeats a run with other settings; undefined if an older record does not show how
+ * Returns the command that repeats a run with other settings; undefined if its record does not show how
  * it was started.
  * @param changes arguments of `--set`, which replace those of the run
  * @param otherScenario replaces the scenario of the run

@@ -42,10 +42,7 @@ function deservesAdvice({ name, seconds }: Phase, window: Window): boolean {
   return (seconds ?? 0) >= notableSeconds(window.stallSeconds);
 }
 
-/**
- * For these settings, the advice stored in `phase.shorten` is ignored, because in older records it is missing
- * or wrong.
- */
+/** For these settings, the calculated advice replaces that in `phase.shorten`, even if there is none. */
 const hasCalculatedAdvice = ({ setting = '' }: Phase): boolean =>
   ['deadtime', 'token', 'autoFailback', 'fencing'].includes(setting);
 

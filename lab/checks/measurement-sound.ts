@@ -52,8 +52,7 @@ export const measurementSound: Check = {
   judge(record) {
     if (record.clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
     const firstFaultMs = firstDisturbance(record);
-    // Ignore writes that were due while the writers were starting up, i.e. before `schedule-kept`. Older
-    // records lack this event.
+    // Ignore writes that were due while the writers were starting up, i.e. before `schedule-kept`.
     const started = record.events.find(({ source, kind }) => source === 'lab' && kind === 'schedule-kept');
     return combineJudgements([
       ...(record.measurement === undefined ? [judgeHost(record)] : []),

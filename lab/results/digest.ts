@@ -20,10 +20,7 @@ export function digestOf(record: RunRecord): string {
   return shortHash(JSON.stringify(happened), 16);
 }
 
-/**
- * Returns the events without `client-tries` and `write-hangs`, which follow from other data and which older
- * records lack.
- */
+/** Returns the events without `client-tries` and `write-hangs`, which follow from other data. */
 export function observedIn({ events }: RunRecord): TimelineEvent[] {
   return events.filter(({ kind }) => kind !== 'client-tries' && kind !== 'write-hangs');
 }

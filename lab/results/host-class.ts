@@ -6,7 +6,7 @@ import type { RunRecord } from './record.ts';
  * that the record lacks is `unknown`.
  */
 export function hostClassOf({ accelerator, host }: Pick<RunRecord, 'accelerator' | 'host'>): string {
-  // In virtual time, figures depend on the modelled hardware instead of the host. Older records lack `mips`.
+  // In virtual time, figures depend on the modelled hardware instead of the host.
   if (accelerator === virtual) {
     const { mips, flushMs } = host;
     return mips === undefined ? virtual : `${virtual} / ${oneLine(mips)} MIPS / flush ${flushMs} ms`;

@@ -23,7 +23,7 @@ export const FaultCommand = z.strictObject({
   endedMs: z.number().nullable(),
   /** null if it did not end, or if a signal ended it. */
   status: z.int().nullable(),
-  /** Its last lines, in records before version 15; otherwise empty. */
+  /** Its last lines if there is no `outputFile`; otherwise empty. */
   output: z.array(z.string()),
   /** The private file that has its output, on the computer that ran lab. */
   outputFile: z.string().optional(),
@@ -78,11 +78,11 @@ const MeasuredTarget = z.strictObject({
   target: z.string(),
   /** The name of its client in this record. */
   client: z.string(),
-  /** The absolute path of a folder. Absent before version 18. */
+  /** The absolute path of a folder, if it is known. */
   path: z.string().optional(),
-  /** The table that lab created in a database; with its schema since version 19. */
+  /** The table that lab created in a database, with its schema if that is known. */
   table: z.string().optional(),
-  /** Present for a database, since version 19. */
+  /** The servers of a database, if they are known. */
   database: DatabaseServers.optional(),
   /** The mount that has the folder; absent for other targets. */
   mount: z.strictObject({ type: z.string(), source: z.string(), options: z.string() }).optional(),

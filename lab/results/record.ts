@@ -13,7 +13,7 @@ import { FaultEffects } from './events/fault-effects.ts';
 export { Samples };
 
 /** Version of the record's schema. lab migrates older records and rejects newer ones. */
-export const recordSchema = 19;
+export const recordSchema = 20;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
@@ -34,9 +34,7 @@ export const Phase = z.strictObject({
   evidence: z.string(),
   /** Accuracy of its length. */
   uncertaintyMs: z.number().nonnegative(),
-  /**
-   * The id of its cause, e.g. `failed-action`. It is absent if the cause is not known, and in older records.
-   */
+  /** The id of its cause, e.g. `failed-action`. It is absent if the cause is not known. */
   cause: z.string().optional(),
   ...phaseTimerFields,
 });
@@ -107,7 +105,7 @@ export const Window = z.strictObject({
   stallSeconds: z.number().nonnegative().nullable(),
   phases: z.array(Phase),
   budget: Budget,
-  /** null in older records. */
+  /** null if the stall was not predicted, as on a real cluster. */
   prediction: Prediction.nullable(),
 });
 export type Window = z.infer<typeof Window>;
@@ -124,7 +122,7 @@ export const ReadBack = z.strictObject({
   damaged: z.int().nonnegative(),
   /** First few sequence numbers that are lost or damaged. */
   examples: z.array(z.int()),
-  /** All lost or damaged sequence numbers, as `[first, last]` ranges. Absent in older records. */
+  /** All lost or damaged sequence numbers, as `[first, last]` ranges. Absent if they are not known. */
   missing: z.array(z.tuple([z.int(), z.int()])).optional(),
   /**
    * True if the reader is a replica that is not UpToDate. The writes that it lacks may still arrive, so they
@@ -139,8 +137,8 @@ export const ClientResult = z.strictObject({
   name: z.string(),
   /** The service that it uses, if there are several. */
   service: z.string().optional(),
-  /** The kind of its writer, e.g. `nfs-append`, `sql-commit` or `own-client`. Absent in older records. */
-  workload: z.string().optional(),
+  /** The kind of its writer, e.g. `nfs-append`, `sql-commit`, `own-client` or `unknown`. */
+  workload: z.string(),
   /** The client's longest stall in the first window, e.g. the failover; null if none was measured. */
   stallSeconds: z.number().nonnegative().nullable(),
   /** Writes that were started. */
@@ -338,7 +336,7 @@ export const RunRecord = z.strictObject({
   /** Present if the run is a measurement of a real cluster. */
   measurement: Measurement.optional(),
   cluster: ClusterFacts,
-  /** The arguments of `lab scenario` that repeat the run; absent for older runs of built-in stacks. */
+  /** The arguments of `lab scenario` that repeat the run; absent if there are none, as for a real cluster. */
   rerun: z.strictObject({ scenario: z.string(), stack: z.string(), set: z.array(z.string()) }).optional(),
   scenario: z.string(),
   /** The scenario in a few words. */
@@ -364,10 +362,7 @@ export const RunRecord = z.strictObject({
   clients: z.array(ClientResult),
   /** The user's own client and the load, if there was one. */
   applications: z.array(Application).optional(),
-  /**
-   * Set for NFS records before version 8: their writer could hide the loss of up to this many writes per
-   * client.
-   */
+  /** Set if the writer could hide a loss: up to this many writes per client. */
   unseenLoss: z.int().positive().optional(),
   /** In the order of their injection. */
   faults: z.array(FaultResult),
@@ -381,8 +376,7 @@ export const RunRecord = z.strictObject({
   checks: z.array(CheckResult),
   events: z.array(TimelineEvent),
   /**
-   * Additional log lines that a report may quote. For older records, they are read from the log files in the
-   * run's folder.
+   * Additional log lines that a report may quote. If absent, they are read from the log files in the run's folder.
    */
   logs: z.array(TimelineEvent).optional(),
   /** One line for each kind of problem that a node had logged before the run, while the cluster was healthy. */

@@ -56,7 +56,7 @@ export const RunSummary = z.strictObject({
    */
   lost: z.int().nonnegative().nullable(),
   damaged: z.int().nonnegative().nullable(),
-  /** How many lost writes of all clients an older NFS writer could hide. */
+  /** How many lost writes of all clients the writer could hide. */
   unseenLoss: z.int().nonnegative(),
   /** The longest time with two active servers. */
   overlapMs: z.number().nonnegative(),

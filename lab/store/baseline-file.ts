@@ -1,7 +1,6 @@
 import { join } from 'node:path';
-import { z } from 'zod';
-import { migratedBaseline, OlderBaseline } from './migrations/older-baseline.ts';
-import { Baseline } from '../results/nights/baseline.ts';
+import { baselineOf, OlderBaseline } from './migrations/older-baseline.ts';
+import type { Baseline } from '../results/nights/baseline.ts';
 import { HostError, hostFailure } from '../util/errors.ts';
 import { readJson, reasonOf } from '../util/input/strict-schema.ts';
 import { regressedRunsIn } from './judgement-file.ts';
@@ -11,8 +10,6 @@ import { makeFolder } from '../util/files/make-folder.ts';
 
 const baselineFile = 'baseline.json';
 
-const StoredBaseline = z.discriminatedUnion('schema', [Baseline, OlderBaseline]);
-
 export const emptyBaseline: Baseline = { schema: 2, cells: {} };
 
 /** Reads baseline.json; empty if there is none. @throws HostError if it cannot be read */
@@ -21,8 +18,7 @@ export async function readBaseline(folder: string): Promise<Baseline> {
   try {
     const text = await readIfExists(file);
     if (text === undefined) return emptyBaseline;
-    const stored = StoredBaseline.parse(JSON.parse(text));
-    return stored.schema === 1 ? migratedBaseline(stored, await regressedRunsIn(folder)) : stored;
+    return await baselineOf(JSON.parse(text), () => regressedRunsIn(folder));
   } catch (error) {
     throw new HostError(
       `cannot read the accepted runs from ${file}: ${reasonOf(error)}`,

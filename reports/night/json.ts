@@ -20,7 +20,7 @@ export const NightDocument = z.object({
   night: Night.omit({ cells: true, attempts: true, leftOut: true }),
   judgement: Judgement.omit({ cells: true }),
   /** The known failures of all cells. */
-  knownFailures: z.array(KnownFailure.extend({ cell: z.string() })).default([]),
+  knownFailures: z.array(KnownFailure.extend({ cell: z.string() })),
   cells: z.array(
     z.object({
       cell: NightCell,

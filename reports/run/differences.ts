@@ -1,6 +1,5 @@
 import { differencesAt, inspectionsDuring, type Difference } from '../../lab/explain/evidence/inspections.ts';
 import { notKnownAt, type NotKnown } from '../../lab/explain/evidence/not-known.ts';
-import { runOf } from '../../lab/explain/evidence/run.ts';
 import { twoActiveOf } from '../../lab/explain/harms/two-active.ts';
 import type { OutageInspection, Topic } from '../../lab/results/cluster/inspection.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
@@ -141,11 +140,9 @@ function notKnownRows(now: OutageInspection, record: RunRecord): InspectionView[
   });
   const healthy = record.inspections?.healthy ?? undefined;
   if (healthy === undefined) return [rowOf('its healthy state (it was not inspected)')];
-  const scheduler = now.notKnown?.scheduler;
+  const scheduler = now.notKnown.scheduler;
   return [
-    ...notKnownAt(now, healthy, runOf(record)).map((each) =>
-      rowOf(`${subjectOf(each)} (${each.why})`, each.machine),
-    ),
+    ...notKnownAt(now, healthy).map((each) => rowOf(`${subjectOf(each)} (${each.why})`, each.machine)),
     ...(scheduler === undefined ? [] : [rowOf(`what Pacemaker's scheduler would do (${scheduler})`)]),
   ];
 }

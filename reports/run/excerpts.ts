@@ -43,8 +43,8 @@ export function excerptLines(record: RunRecord, scripts: Script[], height: numbe
 }
 
 function definitionOf({ twin }: RunRecord, resource: string): Statement | undefined {
-  const place = twin?.definitions?.[resource];
-  return twin?.statements?.find(({ file, line }) => file === place?.file && line === place.line);
+  const place = twin?.definitions[resource];
+  return twin?.statements.find(({ file, line }) => file === place?.file && line === place.line);
 }
 
 /** Returns the last part of each path or agent in a text, e.g. `orders` for `systemd:orders.service`. */

@@ -58,7 +58,15 @@ export function stalledRun(
     ...base,
     settings,
     cluster: { ...base.cluster, manager, takeovers: [] },
-    twin: { path: '.', writes: true, standIns: [], lines: Object.fromEntries(lines) },
+    twin: {
+      path: '.',
+      writes: true,
+      standIns: [],
+      timers: [],
+      statements: [],
+      definitions: {},
+      lines: Object.fromEntries(lines),
+    },
     events: [...healthy, event(0, 'nfs01', 'address-added', 'vip'), ...events].sort(
       (a, b) => a.atMs - b.atMs,
     ),

@@ -1,8 +1,9 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Hunt, findingName, type Violation } from '../../results/hunts/hunt.ts';
+import { type Hunt, findingName, type Violation } from '../../results/hunts/hunt.ts';
 import { UsageError } from '../../util/errors.ts';
 import { readIfExists, replaceFile } from '../../util/files/files.ts';
+import { StoredHunt } from '../../store/migrations/older-hunt.ts';
 import { idTime } from '../../util/ids/id-time.ts';
 import { reasonOf } from '../../util/input/strict-schema.ts';
 import { stepsFileText } from './steps-file.ts';
@@ -26,7 +27,7 @@ export async function readHunt(folder: string): Promise<Hunt> {
   const text = await readIfExists(file);
   if (text === undefined) throw new UsageError(`there is no file ${file}`, 'name the folder of a hunt');
   try {
-    return Hunt.parse(JSON.parse(text));
+    return StoredHunt.parse(JSON.parse(text));
   } catch (error) {
     throw new UsageError(`cannot read ${file}: ${reasonOf(error)}`, 'start a new hunt');
   }

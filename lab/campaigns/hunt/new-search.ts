@@ -17,6 +17,7 @@ export function newSearch(spec: LabSpec, jobs: number): Omit<Hunt, 'stack' | 'na
     seed: randomInt(2 ** 32),
     actions: possibleActions(spec),
     lag: Math.max(minimumLag, jobs),
+    suspects: [],
     shard: { index: 1, of: 1 },
     limit: { seconds: 3600 },
     seconds: 0,

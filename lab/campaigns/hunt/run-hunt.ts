@@ -107,8 +107,8 @@ async function replayFinding(
     first?.recordSchema === replay.recordSchema
       ? first
       : await run(`repeat finding ${number}`, finding.steps, 'again');
-  if (reference?.recordSchema === replay.recordSchema)
-    finding.replay = { run: replay.run, isIdentical: replay.digest === reference?.digest };
+  if (reference.recordSchema === replay.recordSchema)
+    finding.replay = { run: replay.run, isIdentical: replay.digest === reference.digest };
 }
 
 async function tryRemedy(

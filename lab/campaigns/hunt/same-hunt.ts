@@ -15,10 +15,10 @@ export function clusterHash({ stack, ownStack, settings, maxStallSeconds }: LabS
 }
 
 /**
- * The tries of two hunts can be combined only if all these values are equal. A missing cluster hash (older
- * hunts) is ignored.
+ * The tries of two hunts can be combined only if all these values are equal. A value that is not known is
+ * ignored.
  */
-const identifyingValues: Readonly<Record<string, (hunt: Hunt) => string | undefined>> = {
+const identifyingValues: Readonly<Record<string, (hunt: Hunt) => string | null>> = {
   'the name': ({ name }) => name,
   '--set': ({ set }) => set.toSorted().join(' ') || 'none',
   '--seed': ({ seed }) => String(seed),

@@ -57,7 +57,7 @@ export async function search(
 }
 
 function nextTry(
-  { seed, actions: allowed, shard, isRandom, suspects = [] }: Setup,
+  { seed, actions: allowed, shard, isRandom, suspects }: Setup,
   finished: readonly (Try | undefined)[],
   planned: readonly Planned[],
 ): Planned | undefined {

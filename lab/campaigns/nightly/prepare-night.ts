@@ -1,6 +1,5 @@
 import { randomInt } from 'node:crypto';
 import type { Provider } from '../../provider.ts';
-import { withCommands } from '../../results/command-settings.ts';
 import { isRunOf, type Night, type NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { ensureEditionRuns } from '../../stack/editions.ts';
@@ -9,7 +8,7 @@ import { nightNamed, readNights } from '../../store/night-files.ts';
 import { openStore } from '../../store/open-store.ts';
 import { named } from '../../util/input/did-you-mean.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
-import { concealedCommand } from '../../util/files/private-commands.ts';
+import { withConcealedCommands } from '../../store/migrations/older-commands.ts';
 import { idTime } from '../../util/ids/id-time.ts';
 import type { LoadedNightConfig } from './config.ts';
 import { nightMatrix, type Matrix, type NightOverrides, type PlannedCell } from './matrix.ts';
@@ -184,10 +183,8 @@ function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCel
     const stack = named('stack', cell.stack, stacks);
     ensureEditionRuns(stack, cell.edition);
     const scenario = named('scenario', cell.scenario, scenarios);
-    // Older nights have whole commands.
-    const concealed = { ...cell, settings: withCommands(cell.settings, concealedCommand) };
     return {
-      cell: concealed,
+      cell: withConcealedCommands(cell),
       stack,
       scenario,
       settings: resolveSettings(stack, cell.settings),

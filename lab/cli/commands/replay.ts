@@ -3,6 +3,7 @@ import { firstDifferenceOf } from '../../../reports/compare/first-difference.ts'
 import { firstDifferenceLines } from '../../../reports/compare/text.ts';
 import { moment } from '../../../reports/shared/figures.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
+import { isFormerNameOf, recordedHardware } from '../../store/migrations/older-replays.ts';
 import { observerVersion } from '../../run/observe/host-facts.ts';
 import { runUntil } from '../../run/run-until.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
@@ -108,7 +109,8 @@ async function replayOf(
   const known = await readLabJson(labDirectory(labsHome(context.cwd), name));
   const { spec, provider } = await labAsRecorded(context, { ...options, name }, record, known);
   ensureSuited(scenario, spec);
-  const isSameLab = known !== undefined && !isFromOlderVersion(known) && hasRunOn(record, known);
+  const isSameLab =
+    known !== undefined && !isFromOlderVersion(known) && record.lab?.createdAt === known.createdAt;
   const current = {
     qemu: (await spec.provider.expectedHost?.())?.host['qemu'],
     image: isSameLab ? undefined : imageId(platformOf(spec.stack, spec.settings)),
@@ -130,10 +132,8 @@ async function scenarioOf(record: RunRecord, file: string | undefined, cwd: stri
   const found =
     file === undefined ? scenarios.find((each) => each.name === name) : await scenarioFrom(file, cwd);
   if (found?.name === name) return found;
-  // Older versions named a scenario.yaml just "scenario". Keep that name: the delay of the first fault is
-  // derived from it.
-  const hasLegacyName = name === 'scenario' && /\bscenario\.ya?ml$/i.test(file ?? '');
-  if (found !== undefined && hasLegacyName) return { ...found, name };
+  // Keep the recorded name, because the delay of the first fault is derived from it.
+  if (found !== undefined && isFormerNameOf(file ?? '', name)) return { ...found, name };
   throw new UsageError(
     `${id} is a run of ${name}, which is ${file === undefined ? 'not built in' : `not in ${file}`}`,
     `name its file: lab replay ${id} ${shellQuote(twin?.scenarioFile ?? './my-scenario.ts')}`,
@@ -163,20 +163,12 @@ async function labAsRecorded(
     home: labsHome(context.cwd),
     time: 'virtual',
     ...providerSettings(await readConfig(context.cwd)),
-    virtualTime: hardwareOf(record),
+    virtualTime: VirtualHardware.parse(recordedHardware(record)),
   });
   return {
     spec: { ...request.spec, maxStallSeconds: maxStallIn(record), provider },
     provider: { ...request.provider, why: `as in ${id}` },
   };
-}
-
-/**
- * Older records do not identify their cluster. It is taken to be the same one if it was created before the
- * run.
- */
-function hasRunOn({ lab, startedAt }: RunRecord, { createdAt }: KnownLab): boolean {
-  return lab === null ? createdAt < startedAt : createdAt === lab.createdAt;
 }
 
 const versionTitles = { qemu: 'QEMU', image: 'system image' };
@@ -194,16 +186,6 @@ function ensureSameVersions(
       `record a new run: ${command}`,
     );
   }
-}
-
-/**
- * Returns the emulated hardware of a run. Older records lack these values, and get the defaults that applied
- * at the time.
- */
-function hardwareOf({ host: { mips, flushMs } }: RunRecord): VirtualHardware {
-  return VirtualHardware.parse(
-    mips === undefined ? { mips: 1000, flushMs: 0 } : { mips: Number(mips), flushMs: Number(flushMs) },
-  );
 }
 
 type ReplayOptions = GlobalOptions & { out: string; keep?: true; pcap?: true };

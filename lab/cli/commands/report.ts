@@ -146,7 +146,7 @@ async function reportSweep(
   const readable = await readRuns(context, folder, runs[at] ?? []);
   const judgedRuns = readable.map(({ record, directory }) => ({ record: judgedAgain(record), directory }));
   const records = judgedRuns.map(({ record }) => record);
-  // An older sweep.json lacks `plannedRuns`. Then expect the planned repeats (`blow.of`) for each combination
+  // A sweep that was killed has no `plannedRuns`. Then expect the planned repeats (`blow.of`) for each combination
   // that has a record.
   const stored = validJson(z.object({ plannedRuns: z.int() }), readOrEmpty(resolve(folder, 'sweep.json')));
   const combinations = new Set(records.map(({ settings }) => JSON.stringify(settings))).size;

@@ -45,10 +45,7 @@ export async function readRun(cwd: string, results: string, run: string): Promis
   );
 }
 
-/**
- * Older records contain no log lines. Adds them from the log files next to the record, if those files still
- * exist.
- */
+/** If a record has no log lines, adds them from the log files next to it, if those files still exist. */
 function withLogs(record: RunRecord, directory: string): RunRecord {
   // Parse the stored lines again: this version of lab may extract more details than the version that recorded
   // them.

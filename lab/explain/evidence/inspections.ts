@@ -123,7 +123,7 @@ const serversIn = ({ machines }: Inspection): Answers[] =>
 /** Returns true if a server of the healthy cluster has not answered about a topic, or about anything. */
 function isIncomplete(topic: Topic, { healthy, now }: Omit<Comparison, 'serviceAddresses'>): boolean {
   // A record has the reason for each missing answer, or else the server has answered during the outage.
-  const mentions = [healthy.machines, healthy.notKnown?.machines ?? {}, now.machines].flatMap((each) =>
+  const mentions = [healthy.machines, healthy.notKnown.machines, now.machines].flatMap((each) =>
     Object.entries<object>(each),
   );
   const servers = mentions.filter(([, byTopic]) => serverTopics.some((each) => each in byTopic));
@@ -136,7 +136,7 @@ export function isOnEveryServer(line: string, topic: Topic, inspection: Inspecti
 }
 
 function hasUnknownAddresses(inspection: Inspection): boolean {
-  const failed = Object.values(inspection.notKnown?.machines ?? {});
+  const failed = Object.values(inspection.notKnown.machines);
   return (
     serversIn(inspection).some(({ address }) => address === undefined) ||
     failed.some(({ address, mount }) => address !== undefined && mount !== undefined)

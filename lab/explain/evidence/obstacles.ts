@@ -5,7 +5,8 @@ import type { Stall } from './stall.ts';
 import { isReplicatedDevice } from '../../software/replications.ts';
 
 /** Returns the mount points of the file systems that move with a service. */
-export function serviceMountPoints(healthy: Inspection): string[] {
+export function serviceMountPoints(healthy?: Inspection | null): string[] {
+  if (!healthy) return [];
   return Object.values(healthy.machines)
     .flatMap(({ mount = [] }) => mount)
     .filter((line) => isReplicatedDevice(line) || !isOnEveryServer(line, 'mount', healthy))
@@ -78,7 +79,7 @@ function atPort({ machine, topic, line }: Difference, { stall, server }: Situati
 }
 
 function atDisk({ machine, topic, line }: Difference, { stall, server }: Situation): string | undefined {
-  const mountPoints = serviceMountPoints(stall.inspections?.healthy ?? { machines: {} });
+  const mountPoints = serviceMountPoints(stall.inspections?.healthy);
   const [, path = '', , options = ''] = line.split(' ');
   if (machine !== server) return undefined;
   if (topic === 'full' && mountPoints.includes(line)) return `${line} on ${server} is full`;

@@ -39,8 +39,8 @@ function originOf({ twin }: WithSettings, name: string): string {
   if (twin.set?.some((each) => each.startsWith(`${name}=`)) === true) return ' (--set)';
   const line = twin.lines[name];
   if (line !== undefined) return ` (${line.file}:${line.line})`;
-  // Older records do not list the `--set` options, so a value that is not in the files may not be the
-  // default.
+  // Without an audit, the record does not list the `--set` options. A value that is not in the files may then not
+  // be the default.
   return twin.findings === undefined ? ' (not in your files)' : ' (default)';
 }
 
@@ -83,7 +83,7 @@ export function citeLines({ twin }: WithSettings, word: string, server = ''): st
 
 /** Cites the line that defines a resource. */
 export function placeOf({ twin }: WithSettings, resource: string): string | undefined {
-  const place = Object.hasOwn(twin?.definitions ?? {}, resource) ? twin?.definitions?.[resource] : undefined;
+  const place = Object.hasOwn(twin?.definitions ?? {}, resource) ? twin?.definitions[resource] : undefined;
   return place && `${resource} (${place.file}:${place.line})`;
 }
 

@@ -143,7 +143,7 @@ function causeOf(stall: Stall, to: string, lead: Span): TakeoverSteps['cause'] {
 }
 
 /**
- * The stack's steps describe the first service. Other services, and takeovers that an older record does not
+ * The stack's steps describe the first service. Other services, and takeovers that the record does not
  * describe, get the usual ones.
  */
 function stepsOf(stall: Stall, cause: TakeoverSteps['cause'], to: string): readonly Step[] {

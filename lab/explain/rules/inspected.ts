@@ -1,6 +1,6 @@
 // These rules turn a difference into a cause. Each needs a second piece of evidence: the client fails in the
 // way that it would cause.
-import type { Answers, Inspection, OutageInspection, Topic } from '../../results/cluster/inspection.ts';
+import type { Answers, OutageInspection, Topic } from '../../results/cluster/inspection.ts';
 import type { Claim } from '../claim.ts';
 import { failedWritesIn, isServerError, lastFailedAttemptMs, retriesIn } from '../evidence/attempts.ts';
 import { after, begunMsOf, between, lastTriggerMs, longWaitMs, repairOrCommand } from '../evidence/events.ts';
@@ -271,9 +271,8 @@ const unrelatedError = /^E(?:CONN\w+|PIPE|STALE|NOENT|PERM|ACCES)$/;
 /** The server rejects writes, and a file system of the service has become read-only or full. */
 export const unwritableFileSystem = ruleFor((look, { inspections }) => {
   const { server } = look;
-  const healthy: Inspection = inspections?.healthy ?? { machines: {} };
   const fieldsOf = (line: string): string[] => line.split(' ');
-  const mountPoints = serviceMountPoints(healthy);
+  const mountPoints = serviceMountPoints(inspections?.healthy);
   const errorExcept = (other: RegExp): string | undefined =>
     look.errors.find((each) => !unrelatedError.test(each) && !other.test(each));
   const full = linesOf(look, server, 'full').find((each) => mountPoints.includes(each));

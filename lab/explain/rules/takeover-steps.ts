@@ -127,7 +127,7 @@ function serverStepsOf({ steps, fromMs, toMs, to }: Takeover, stall: Stall): Ste
   );
   const skipsDetection = first?.kind === 'fenced' && stall.manager.fencesMembers;
   const own = steps.filter(({ name }) => !isClientPhase(name) && !(skipsDetection && name === 'detect'));
-  // An older record lacks the promotion if its scenario expected the data to stay where it was.
+  // The steps lack the promotion if the data was expected to stay where it was.
   const lacksPromotion =
     own.every(({ name }) => name !== 'promote') &&
     between(stall, fromMs, toMs, promotion).some((each) => each.node === to && isFromReplica(each));

@@ -122,7 +122,7 @@ function serverCautions(server: FollowedServer, events: readonly TimelineEvent[]
 
 function inspectionCautions(healthy: Inspection | null): string[] {
   if (healthy === null) return [];
-  return Object.entries(healthy.notKnown?.machines ?? {})
+  return Object.entries(healthy.notKnown.machines)
     .filter(([name]) => !(name in healthy.machines))
     .map(
       ([name, reasons]) =>

@@ -7,8 +7,10 @@ import { ownClientWorkload } from './own-client.ts';
  */
 const outageErrors = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE|EPARTIAL|ENONAME|ECERT|ETLS)$/;
 
+export const unknownWorkload = 'unknown';
+
 interface Circumstances {
-  workload?: string | undefined;
+  workload: string;
   /** The result for the NFS lock. If the workload is not known, it shows whether the clients mount NFS. */
   lock: NfsLock['outcome'] | null;
   diskWasFull: boolean;
@@ -27,11 +29,11 @@ export function harmfulErrors(
   // check of its own.
   if (workload === 'sql-commit' || workload === ownClientWorkload) return {};
   const usesFilesOrDisk =
-    workload === undefined
+    workload === unknownWorkload
       ? lock !== null && lock !== 'none'
       : ['nfs-append', 'smb-append', 'block-append'].includes(workload);
   // For the HTTP writer, EBADMSG means that it read back wrong data. Clients that only fetch a page use it
-  // for an answer that is not HTTP, and in older records for the status 5xx.
+  // for an answer that is not HTTP.
   const isOutage = (name: string) => (name === 'EBADMSG' ? workload !== 'http-put' : outageErrors.test(name));
   return Object.fromEntries(
     Object.entries(errors).filter(

@@ -15,7 +15,7 @@ export interface DrillStall extends Pick<Stall, 'seconds' | 'open'> {
 /** Returns the stalls of a measurement. The recovery time and every check of it are based on these alone. */
 export function drillStallsOf(record: RunRecord): DrillStall[] {
   const { windows, clients, applications = [] } = record;
-  // The user's own client is not among the clients before version 18, or if it failed before the fault.
+  // The user's own client is not among the clients if it failed before the fault.
   const unlisted = applications.filter(({ client }) =>
     clients.every(({ name }) => name !== ownClientName(client)),
   );

@@ -11,10 +11,7 @@ export function rangesOf(numbers: readonly number[]): [number, number][] {
   return ranges;
 }
 
-/**
- * Returns the numbers of the lost and damaged writes, e.g. `7, 29 to 53`. Older records have only the first
- * few.
- */
+/** Returns the numbers of the lost and damaged writes, e.g. `7, 29 to 53`. It ends with dots if there are more. */
 export function listMissingWrites({ missing, examples, lost, damaged }: ReadBack, maxRanges: number): string {
   const all = missing?.map(([from, to]) => (from === to ? String(from) : `${from} to ${to}`)) ?? examples;
   const isComplete = all.length <= maxRanges && (missing !== undefined || all.length === lost + damaged);

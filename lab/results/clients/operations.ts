@@ -7,4 +7,4 @@ const operations = new Map([
 ]);
 
 /** Returns what a client of a real cluster does again and again, e.g. `commit`. */
-export const operationOf = (workload = ''): string => operations.get(workload) ?? 'write';
+export const operationOf = (workload: string): string => operations.get(workload) ?? 'write';

@@ -5,10 +5,7 @@ export function isStallUnfinished(window: Window): boolean {
   return window.stalls.some((stall) => stall.client === window.worst && stall.open);
 }
 
-/**
- * True if the service was not expected to move. The whole stall is then a single phase: `write`, or
- * `reconnect` in older records.
- */
+/** True if the service was not expected to move. The whole stall is then a single phase: `write` or `reconnect`. */
 export function expectsNoTakeover({ phases }: Pick<Window, 'phases'>): boolean {
   return phases.length === 1 && ['write', 'reconnect'].includes(phases[0]?.name ?? '');
 }

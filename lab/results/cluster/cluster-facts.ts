@@ -52,7 +52,7 @@ export function phaseTimerOf({ governedBy, setting, timer, shorten }: PhaseTimer
 const TakeoverSteps = z.strictObject({
   /** `manager-restart`: heartbeat restarts itself first, as it does after a partition. */
   cause: z.enum(['node-lost', 'planned', 'manager-restart']),
-  /** Absent in older records. */
+  /** Absent if it is not known. */
   from: z.string().optional(),
   to: z.string(),
   steps: z.array(Step),
@@ -61,9 +61,9 @@ export type TakeoverSteps = z.infer<typeof TakeoverSteps>;
 
 const ServiceFacts = z.strictObject({
   addresses: z.array(z.string()),
-  /** null if an older record does not show it. */
+  /** null if it is not known. */
   port: z.int().nullable(),
-  /** The kind of its writers, e.g. `nfs-append`. It is `unknown` if an older record does not show it. */
+  /** The kind of its writers, e.g. `nfs-append`, or `unknown`. */
   protocol: z.string(),
   clients: z.array(z.string()),
   /** The names by which events refer to its parts. Empty if the cluster has only one service. */

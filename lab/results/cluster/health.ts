@@ -2,10 +2,7 @@ import type { FinalState } from '../record.ts';
 
 type Health = FinalState['health'];
 
-/**
- * Describes a failed health check. Older records and users' own stacks lack `problem`, so the expected
- * condition is quoted instead.
- */
+/** Describes a failed health check. If it has no `problem`, the expected condition is quoted instead. */
 export function problemOf({ what, found, problem }: Health[number]): string {
   return problem ?? `the check "${what}" failed: ${found}`;
 }

@@ -51,6 +51,9 @@ export type Answers = z.infer<typeof Answers>;
 export const Reasons = z.partialRecord(Topic, z.string());
 export type Reasons = z.infer<typeof Reasons>;
 
+/** Stands in for the reason of a missing answer. */
+export const noReason = 'no reason was recorded';
+
 /** Something in Pacemaker's configuration or status that may keep a service from running. */
 export const Suspect = z.strictObject({
   kind: z.enum(['failure', 'node-attribute', 'meta-attribute', 'property', 'location', 'dependency']),
@@ -90,16 +93,14 @@ export const Inspection = z.strictObject({
   machines: z.record(z.string(), Answers),
   /** Pacemaker's view of the cluster; absent with other managers, or if Pacemaker did not answer. */
   pacemaker: Answers.optional(),
-  /** Why answers are missing. Absent before version 15. */
-  notKnown: z
-    .strictObject({
-      /** By machine. A machine that lab knew to be down was not asked, and is absent. */
-      machines: z.record(z.string(), Reasons),
-      pacemaker: Reasons.optional(),
-      /** Why Pacemaker's scheduler could not be asked what keeps a service from running. */
-      scheduler: z.string().optional(),
-    })
-    .optional(),
+  /** Why answers are missing. */
+  notKnown: z.strictObject({
+    /** By machine. A machine that lab knew to be down was not asked, and is absent. */
+    machines: z.record(z.string(), Reasons),
+    pacemaker: Reasons.optional(),
+    /** Why Pacemaker's scheduler could not be asked what keeps a service from running. */
+    scheduler: z.string().optional(),
+  }),
 });
 export type Inspection = z.infer<typeof Inspection>;
 

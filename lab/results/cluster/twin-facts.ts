@@ -98,14 +98,14 @@ export const TwinFacts = z.strictObject({
   /** The cluster stores no data at all. */
   noDisk: z.literal(true).optional(),
   standIns: z.array(StandIn),
-  timers: z.array(ClusterTimer).optional(),
+  timers: z.array(ClusterTimer),
   /** The line of each setting, by its name. */
   lines: z.record(z.string(), SettingLine),
   /** Additional lines of the files, which reports may cite: rules, scripts and timers. */
-  statements: z.array(z.strictObject({ ...place, text: z.string() })).optional(),
+  statements: z.array(z.strictObject({ ...place, text: z.string() })),
   /** Where each resource is defined, by the name that events use for it. */
-  definitions: z.record(z.string(), z.strictObject(place)).optional(),
-  /** The audit's findings, except those that a changed setting may have fixed. Absent in older records. */
+  definitions: z.record(z.string(), z.strictObject(place)),
+  /** The audit's findings, except those that a changed setting may have fixed. Absent without an audit. */
   findings: z.array(KeptFinding).optional(),
   /** The settings that differ from the files, as arguments of `--set`. */
   set: z.array(z.string()).optional(),
@@ -114,7 +114,7 @@ export const TwinFacts = z.strictObject({
 });
 export type TwinFacts = z.infer<typeof TwinFacts>;
 
-export type Statement = NonNullable<TwinFacts['statements']>[number];
+export type Statement = TwinFacts['statements'][number];
 /** The lines of one of the user's scripts, agents or units. */
 export type Script = readonly Statement[];
 

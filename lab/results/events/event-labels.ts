@@ -59,16 +59,9 @@ export type LogLabel =
   | 'fs-errors';
 
 /**
- * The values of `shows` that `lab` itself sets. Only older records have `only-slow`. A line is `unrelated` if
+ * The values of `shows` that `lab` itself sets. A line is `unrelated` if
  * it is about another service, or repeats a failure from before the run.
  */
-type OwnLabel =
-  | 'rest'
-  | 'step-skipped'
-  | 'event-missed'
-  | 'ended-by-cluster'
-  | 'only-slow'
-  | 'as-found'
-  | 'unrelated';
+type OwnLabel = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'as-found' | 'unrelated';
 /** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
 export type EventLabel = LogLabel | OwnLabel;

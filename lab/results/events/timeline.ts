@@ -14,7 +14,7 @@ export const TimelineEvent = z.strictObject({
   source: z.enum(['lab', 'fabric', 'capture', 'drbd', 'cluster', 'kernel', 'console', 'probe']),
   /** Where it happened, or who saw it. */
   node: z.string().optional(),
-  /** Older records and users' own stacks may have additional kinds. */
+  /** Users' own stacks may have additional kinds. */
   kind: z.string() as unknown as z.ZodType<EventKind>,
   /** What it is about, e.g. the peer, a resource or a fault. */
   subject: z.string().optional(),

@@ -33,31 +33,3 @@ export const Servers = z.object({
   diskless: z.array(z.enum(roles)),
 });
 export type Servers = z.infer<typeof Servers>;
-
-const legacyPatterns: Record<Situation, RegExp> = {
-  whole: /^active \| standby/,
-  takeover: /primary/,
-  resync: /resyncing/,
-  fencing: /being fenced/,
-  boot: /booting|joining/,
-  'old-data': /old data|no disk/,
-  'both-down': /down.*down/,
-};
-
-/**
- * Derives `servers` from the text in `state`, for entries of an older hunt.json that stored only the text.
- */
-export function addMissingServers<T extends { state: string; servers?: Servers | undefined }>(
-  stored: T,
-): T & { servers: Servers } {
-  const words = stored.state.replace(/, just before.*/, '');
-  const situations = Situation.options.filter((each) => legacyPatterns[each].test(words));
-  const diskless = roles.filter((_, n) => words.split(' | ')[n]?.includes('no disk'));
-  return { ...stored, servers: stored.servers ?? { words, situations, diskless } };
-}
-
-/** Migrates a violation from an older hunt, which stored the cause only as text. */
-export function addMissingCauseId<T extends { cause: string; causeId?: CauseId | undefined }>(stored: T): T {
-  const causeId = stored.causeId ?? causeIds.find((id) => causes[id] === stored.cause);
-  return causeId === undefined ? stored : { ...stored, causeId };
-}

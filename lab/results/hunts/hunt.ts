@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { Servers, causeIds, addMissingCauseId, addMissingServers } from './hunt-ids.ts';
+import { Servers, causeIds } from './hunt-ids.ts';
 import { Step, roles } from './hunt-steps.ts';
 
 /** The kinds of harm that a hunt can find, most severe first. */
@@ -15,7 +15,7 @@ export const violationKinds = [
   'needs-operator',
 ] as const;
 
-const StoredViolation = z.object({
+export const Violation = z.object({
   kind: z.enum(violationKinds),
   /** The first thing that went wrong, in words. */
   cause: z.string(),
@@ -27,18 +27,17 @@ const StoredViolation = z.object({
   /** The message of the check that failed. */
   message: z.string(),
 });
-const Violation = StoredViolation.transform(addMissingCauseId);
 export type Violation = z.infer<typeof Violation>;
 
 /** A point after the last step of a try (one run of the hunt) at which a later try could add another step. */
-const StoredMoment = z.object({
+export const Moment = z.object({
   when: Step.pick({ after: true, wait: true }),
   /**
    * The state of both servers in words, plus the next event if it is imminent. `servers` has that state as
    * data.
    */
   state: z.string(),
-  servers: Servers.optional(),
+  servers: Servers,
   /** True if the cluster has settled and takes no further action. */
   isAtRest: z.boolean(),
   /** The servers that are down. */
@@ -46,7 +45,6 @@ const StoredMoment = z.object({
   /** The servers that lack an acknowledged write. */
   behind: z.array(z.enum(roles)),
 });
-const Moment = StoredMoment.transform(addMissingServers);
 export type Moment = z.infer<typeof Moment>;
 
 /** The moment before the first step of a try, when the cluster is healthy. */
@@ -65,11 +63,8 @@ export const healthyStart: Moment = {
 export const Outcome = z.object({
   run: z.string(),
   digest: z.string(),
-  /**
-   * The schema version of the run's record. Digests of different versions cannot be compared. Absent in older
-   * hunts.
-   */
-  recordSchema: z.number().optional(),
+  /** The schema version of the run's record; null if not known. Digests of different versions cannot be compared. */
+  recordSchema: z.number().nullable(),
   /** What went wrong, e.g. lost writes. */
   harm: Violation.optional(),
   /** Why the run is inconclusive. */
@@ -93,12 +88,10 @@ export type Outcome = z.infer<typeof Outcome>;
  * One sequence of steps and its outcome. `state` is the cluster state in which the last step was meant to
  * run.
  */
-const Try = z
-  .object({ steps: z.array(Step), state: z.string(), servers: Servers.optional(), outcome: Outcome })
-  .transform(addMissingServers);
+export const Try = z.object({ steps: z.array(Step), state: z.string(), servers: Servers, outcome: Outcome });
 export type Try = z.infer<typeof Try>;
 
-const HuntFinding = z.object({
+export const HuntFinding = z.object({
   harm: Violation,
   steps: z.array(Step),
   /** How many tries of the search had this finding. */
@@ -131,8 +124,11 @@ export const Hunt = z.object({
   stack: z.string(),
   name: z.string(), // The name of the lab.
   set: z.array(z.string()), // The arguments of `--set`.
-  /** A hash of the stack's files and settings. The tries are only valid for a cluster with the same hash. */
-  cluster: z.string().optional(),
+  /**
+   * A hash of the stack's files and settings; null if not known. The tries are only valid for a cluster with the
+   * same hash.
+   */
+  cluster: z.string().nullable(),
   /** The value of `--max-stall`, as the user gave it. */
   maxStall: z.string().optional(),
   seed: z.number(),
@@ -143,8 +139,8 @@ export const Hunt = z.object({
    * running.
    */
   lag: z.number(),
-  /** The scenarios in which the audit expects harm. Absent in older hunts. */
-  suspects: z.array(z.string()).optional(),
+  /** The scenarios in which the audit expects harm. */
+  suspects: z.array(z.string()),
   /** True with `--random`, which chooses every try at random. */
   isRandom: z.boolean().optional(),
   shard: z.object({ index: z.number(), of: z.number() }),

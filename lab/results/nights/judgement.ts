@@ -58,7 +58,7 @@ export const CellJudgement = z.strictObject({
   verdict: z.enum(['regressed', 'improved', 'unchanged', 'first-night', 'not-run', 'unknown']),
   findings: z.array(NightFinding),
   /** Tonight's failures that were known before. They do not affect the verdict. */
-  knownFailures: z.array(KnownFailure).default([]),
+  knownFailures: z.array(KnownFailure),
   /** The stalls of the first window in seconds, tonight and in the accepted history (oldest first). */
   now: z.array(z.number()),
   before: z.array(z.number()),

@@ -248,7 +248,7 @@ export function clientResult(
   writer: WriterData,
   readBacks: Pick<ReadBackResult, 'texts'> | null,
   windows: readonly Window[],
-): ClientResult {
+): Omit<ClientResult, 'workload'> {
   const samples = [...writer.samples].sort((a, b) => a.dueMs - b.dueMs);
   const errors: Record<string, number> = {};
   for (const { error } of samples) if (error !== null) errors[error] = (errors[error] ?? 0) + 1;

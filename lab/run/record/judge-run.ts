@@ -127,8 +127,8 @@ function withStandardResults(record: RunRecord, ofScenario: readonly CheckResult
     ...standardChecksOf(record),
     ...(hasUncheckedLimit ? [stallWithinBudget] : []),
   ]);
-  // List the next three checks only if they find something. Older records lack the events they need, so a pass
-  // would mislead.
+  // List the next three checks only if they find something. A run may not have observed the events that
+  // they need, so a pass would mislead.
   const crash = judgeAlso([noKernelCrash, noMutualFencing]).filter(({ verdict }) => verdict === 'fail');
   const notAtRest = unlessPassed(cameToRest);
   const isOutageReported = ofScenario.some(

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { AcceptedRuns, type Baseline } from '../../results/nights/baseline.ts';
+import { AcceptedRuns, Baseline } from '../../results/nights/baseline.ts';
 
 /** Version 1 did not record which runs a person had accepted. */
 const OlderAcceptedRuns = AcceptedRuns.omit({ byHand: true }).extend({
@@ -11,7 +11,18 @@ export const OlderBaseline = z.strictObject({
   schema: z.literal(1),
   cells: z.record(z.string(), z.record(z.string(), OlderAcceptedRuns)),
 });
-export type OlderBaseline = z.infer<typeof OlderBaseline>;
+type OlderBaseline = z.infer<typeof OlderBaseline>;
+
+const StoredBaseline = z.discriminatedUnion('schema', [Baseline, OlderBaseline]);
+
+/** Reads a baseline.json of any version. @throws ZodError if it is not valid */
+export async function baselineOf(
+  json: unknown,
+  regressedRuns: () => Promise<ReadonlySet<string>>,
+): Promise<Baseline> {
+  const stored = StoredBaseline.parse(json);
+  return stored.schema === 1 ? migratedBaseline(stored, await regressedRuns()) : stored;
+}
 
 /**
  * Converts a baseline of version 1. A run counts as accepted by hand only if there is proof: it belongs to the
@@ -19,7 +30,7 @@ export type OlderBaseline = z.infer<typeof OlderBaseline>;
  * automatically.
  * @param regressedRuns the runs that the stored judgements name in a regression
  */
-export function migratedBaseline(older: OlderBaseline, regressedRuns: ReadonlySet<string>): Baseline {
+function migratedBaseline(older: OlderBaseline, regressedRuns: ReadonlySet<string>): Baseline {
   const cells: Baseline['cells'] = {};
   for (const [cell, byHostClass] of Object.entries(older.cells)) {
     const entries = Object.entries(byHostClass);

@@ -1,7 +1,9 @@
 import { withDetails } from '../../software/event-details.ts';
-import type { Phase, RunRecord } from '../../results/record.ts';
+import type { Phase } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { EventLabel } from '../../results/events/event-labels.ts';
+import { onlySlow } from './older-effects.ts';
+import type { OlderRecord } from './older-record.ts';
 
 /**
  * Before record version 10, lab's own events had no `shows` field. These patterns derive it from the event's
@@ -12,7 +14,7 @@ const legacyLabels: readonly [kind: string, text: RegExp, shows: EventLabel][] =
   ['step', /^wait for a sign that the server went down during the step$/, 'step-skipped'],
   ['not-recovered', /the event /, 'event-missed'],
   ['fault-lifted', / fenced /, 'ended-by-cluster'],
-  ['fault-injected', /^delay of /, 'only-slow'],
+  ['fault-injected', /^delay of /, onlySlow],
 ];
 
 const rewrites: readonly [RegExp, string][] = [
@@ -27,7 +29,7 @@ const rewrites: readonly [RegExp, string][] = [
 /**
  * Adds the fields that a record before version 10 had only as part of its texts. The texts are not changed.
  */
-export function withNewerDetails(record: RunRecord): RunRecord {
+export function withNewerDetails(record: OlderRecord): OlderRecord {
   const windows = record.windows.map((window) => ({ ...window, phases: window.phases.map(migratePhase) }));
   const checks = record.checks.map((each) =>
     each.name.startsWith('service ') ? { ...each, service: each.name.slice(8) } : each,
@@ -66,7 +68,7 @@ export function migratePhase(phase: Phase): Phase {
   };
 }
 
-export function migrateEvents({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): TimelineEvent[] {
+export function migrateEvents({ events, faults }: Pick<OlderRecord, 'events' | 'faults'>): TimelineEvent[] {
   const hasFenceFailedEvents = events.some(({ kind }) => kind === 'fence-failed');
   return events.map(withDetails).map((event) => {
     const { kind, text, server } = event;
@@ -88,11 +90,11 @@ export function migrateEvents({ events, faults }: Pick<RunRecord, 'events' | 'fa
  * In the oldest records, fault events lack the fault's name. Adds the name of the closest fault in time on
  * the same node.
  */
-function withFaultName(event: TimelineEvent, faults: RunRecord['faults']): TimelineEvent {
+function withFaultName(event: TimelineEvent, faults: OlderRecord['faults']): TimelineEvent {
   const { kind, node, atMs, subject } = event;
   if (subject !== undefined || !['fault-injected', 'fault-lifted', 'fault-healed'].includes(kind))
     return event;
-  const distanceMs = ({ injectedMs, healedMs }: RunRecord['faults'][number]): number => {
+  const distanceMs = ({ injectedMs, healedMs }: OlderRecord['faults'][number]): number => {
     const ms = (kind === 'fault-injected' ? injectedMs : healedMs) ?? Infinity;
     return kind === 'fault-lifted' && ms < atMs ? Infinity : Math.abs(ms - atMs);
   };

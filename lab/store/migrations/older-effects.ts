@@ -1,6 +1,10 @@
+import type { EventLabel } from '../../results/events/event-labels.ts';
 import type { FaultEffects } from '../../results/events/fault-effects.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
-import type { RunRecord } from '../../results/record.ts';
+import type { OlderRecord } from './older-record.ts';
+
+/** Before version 16, this label marked a fence device that was slow, but worked. */
+export const onlySlow = 'only-slow' as EventLabel;
 
 /** The effects of the built-in faults, by the names that they had up to version 15 of the record. */
 const effectsByName = new Map<string, FaultEffects>([
@@ -25,7 +29,7 @@ const effectsByName = new Map<string, FaultEffects>([
 ]);
 
 /** Gives the faults of a record before version 16 their effects, which follow from their names. */
-export function withEffectsOfNames(record: RunRecord): RunRecord {
+export function withEffectsOfNames(record: OlderRecord): OlderRecord {
   const events = record.events.map(withEffectsOfName);
   const injections = events.filter(({ kind }) => kind === 'fault-injected');
   const faults = record.faults.map((fault) => {
@@ -45,14 +49,14 @@ export function withEffectsOfName(event: TimelineEvent): TimelineEvent {
   const kills = subject === 'kill-daemon' ? /\bSIG[A-Z]+ to (\S+)/.exec(text)?.[1] : undefined;
   const details: FaultEffects = {
     ...(kills !== undefined && { kills }),
-    ...(shows === 'only-slow' && { fencing: 'slow' }),
+    ...(shows === onlySlow && { fencing: 'slow' }),
     ...(effects.disk === 'slow' && value !== undefined && { diskLatencyMs: Number(value) }),
   };
   return { ...event, effects: { ...effects, ...details } };
 }
 
 /** Before version 18, only the title of a one-way partition had its direction. */
-export function withDirections(record: RunRecord): RunRecord {
+export function withDirections(record: OlderRecord): OlderRecord {
   const events = record.events.map((event): TimelineEvent => {
     const word = /^one-way partition (from|to) /.exec(event.text)?.[1];
     if (word === undefined || event.effects === undefined) return event;

@@ -11,11 +11,12 @@ import {
 import { sum } from '../../results/figures.ts';
 import { differsBetweenFiles } from '../../results/implied-settings.ts';
 import { isClientPhase, phaseFacts } from '../../results/phases.ts';
-import type { Phase, RunRecord, Window } from '../../results/record.ts';
+import type { Phase, Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { TwinFacts } from '../../results/cluster/twin-facts.ts';
+import type { OlderRecord } from './older-record.ts';
 
-export function withGuessedFacts(record: RunRecord): RunRecord {
+export function withGuessedFacts(record: OlderRecord): OlderRecord {
   const { twin, scenario } = record;
   const cluster: ClusterFacts = {
     manager: managerOf(record),
@@ -27,10 +28,10 @@ export function withGuessedFacts(record: RunRecord): RunRecord {
   };
   if (twin === undefined) return { ...record, cluster };
   const rerun = { scenario: twin.scenarioFile ?? scenario, stack: twin.path, set: twin.set ?? [] };
-  return { ...record, cluster, rerun, twin: { ...twin, definitions: definitionsIn(twin) } };
+  return { ...record, cluster, rerun, twin: { ...twin, definitions: definitionsIn(twin.statements) } };
 }
 
-function managerOf({ settings, events }: RunRecord): ClusterFacts['manager'] {
+function managerOf({ settings, events }: OlderRecord): ClusterFacts['manager'] {
   if ('token' in settings) return 'pacemaker';
   if ('deadtime' in settings) return 'heartbeat';
   const isKeepalived = 'advert_int' in settings || events.some(({ kind }) => kind === 'became-master');
@@ -46,14 +47,14 @@ const detectionFactors = {
   'qdevice.sync_timeout': 1,
 };
 
-function detectionMsOf({ settings }: RunRecord): number | null {
+function detectionMsOf({ settings }: OlderRecord): number | null {
   const timers = Object.entries(detectionFactors);
   if (timers.some(([name]) => differsBetweenFiles(settings, name))) return null;
   const ms = sum(timers.map(([name, factor]) => factor * Number(settings[name] ?? 0)));
   return ms > 0 ? ms : null;
 }
 
-function startupTimersOf({ windows }: RunRecord): ClusterFacts['startupTimers'] {
+function startupTimersOf({ windows }: OlderRecord): ClusterFacts['startupTimers'] {
   const phases = windows.flatMap((window) => window.phases);
   return Object.fromEntries(
     phases.flatMap(({ name, governedBy }) =>
@@ -62,7 +63,7 @@ function startupTimersOf({ windows }: RunRecord): ClusterFacts['startupTimers'] 
   );
 }
 
-function servicesOf(record: RunRecord): ServiceFacts[] {
+function servicesOf(record: OlderRecord): ServiceFacts[] {
   const titles = [...new Set(record.clients.map(({ service }) => service))];
   const services = titles.map((title) => {
     const clients = record.clients.filter(({ service }) => service === title);
@@ -83,7 +84,7 @@ function servicesOf(record: RunRecord): ServiceFacts[] {
 /** Reads the address and port of a service from the first answer that it sent to one of its clients. */
 function endpointOf(
   clients: readonly string[],
-  { events }: RunRecord,
+  { events }: OlderRecord,
 ): Pick<ServiceFacts, 'addresses' | 'port'> {
   const answer = events.find(
     ({ kind, subject = '' }) =>
@@ -97,7 +98,7 @@ function endpointOf(
  * Returns the DRBD resources that were primary where a service ran at first, if the services ran on different
  * servers.
  */
-function volumesOf(addresses: readonly string[], { events }: RunRecord): string[] {
+function volumesOf(addresses: readonly string[], { events }: OlderRecord): string[] {
   const server = events.find(
     ({ kind, subject = '' }) => kind === 'address-added' && addresses.includes(subject),
   )?.node;
@@ -158,7 +159,7 @@ function withUsualEnds(step: Step, node: string): Step {
 /** Matches the id in the definition of a resource for crmsh, for pcs or in XML. */
 const resourceId = /(?:^primitive |resource create |^<primitive.*? id=")([^\s"]+)/;
 
-function definitionsIn({ statements = [] }: TwinFacts): NonNullable<TwinFacts['definitions']> {
+function definitionsIn(statements: TwinFacts['statements'] = []): TwinFacts['definitions'] {
   return Object.fromEntries(
     statements.flatMap(({ text, file, line }) => {
       const scripts = text.split(' ').map((word) => word.replace(/::.*/, ''));

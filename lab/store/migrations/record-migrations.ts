@@ -1,7 +1,14 @@
 import { z } from 'zod';
 import { noClusterFacts } from '../../results/cluster/cluster-facts.ts';
+import { recordSchema, RunRecord } from '../../results/record.ts';
+import { withUsualCalls } from './older-calls.ts';
+import { withNewerDetails } from './older-details.ts';
+import { withDirections, withEffectsOfNames } from './older-effects.ts';
+import { withGuessedFacts } from './older-facts.ts';
+import { withGapsStated } from './older-gaps.ts';
+import { OlderRecord } from './older-record.ts';
 
-const OlderRecord = z.looseObject({ schema: z.int().min(1).max(18) });
+const Versioned = z.looseObject({ schema: z.int().min(1).lt(recordSchema) });
 
 /**
  * Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of
@@ -38,33 +45,31 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
 /**
  * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are null or
  * absent, which means "not observed". Any other input is returned unchanged.
- *
- * Each version has added these fields:
- * 2: `blow` (the delay of the fault), `load`, `prediction` of windows, `shorten` of phases, and `phases` of
- * budget terms. 3: `locks`, `mac` of events and `tenures` (who held the service when), and two more values
- * for `of` in `tenures`. 4: `load.others`.
- * 5: `cutOff` of read-backs, which marks an outdated replica.
- * 6: `lab`.
- * 7: `twin`.
- * 8: `missing`, `problem`, `uncertaintyMs` of `tenures`, and `unseenLoss`, which marks the earlier NFS
- * writer. 9: `service` of clients, `budget` of stalls, and `twin.sharedDisk`.
- * 10: `logs`, `twin.findings`, and the fields of events that older-details.ts derives.
- * 11: `twin.statements`, and `value` of events.
- * 12: `applications` and `twin.noDisk`.
- * 13: `inspections`, `cause` of phases, and the fields that older-facts.ts guesses: `cluster`, `rerun` and
- * `twin.definitions`.
- * 14: `measurement`.
- * 15: `outputFile` and `runningPid` of its command, `healthyStatuses`, and `notKnown` of inspections.
- * 16: `effects` of faults and their events, which older-effects.ts derives.
- * 17: `restsOn`, `twin.timers`, and `reliances` of stand-ins.
- * 18: `direction` of effects, which older-effects.ts derives; `rpoSeconds` of a measurement, and `path` and
- * `table` of its targets; `healthyLogs`, and three topics of inspections.
- * 19: `cutShortBy` of a measurement, and `database` of its targets. older-calls.ts corrects an interval.
+ * docs/files.md lists what each version has added.
  */
-export function withNewerFields(json: unknown): unknown {
-  const old = OlderRecord.safeParse(json).data;
+function withNewerFields(json: unknown): unknown {
+  const old = Versioned.safeParse(json).data;
   if (old === undefined) return json;
   const schema = old.schema + 1;
   const changed = migrations[schema]?.safeParse(old);
   return changed?.success === false ? json : withNewerFields({ ...old, schema, ...changed?.data });
+}
+
+/** What is derived once a record has today's fields. Each step uses the results of those before it. */
+const derivations: readonly { since: number; derive: (record: OlderRecord) => OlderRecord }[] = [
+  { since: 10, derive: withNewerDetails },
+  { since: 16, derive: withEffectsOfNames },
+  { since: 18, derive: withDirections },
+  { since: 13, derive: withGuessedFacts },
+  { since: 19, derive: withUsualCalls },
+];
+
+/** Parses the JSON of a record of this or an earlier version. */
+export function parseAnyVersion(json: unknown): z.ZodSafeParseResult<RunRecord> {
+  const stored = Versioned.safeParse(json).data;
+  if (stored === undefined) return RunRecord.safeParse(json);
+  const due = derivations.filter(({ since }) => stored.schema < since);
+  const migrate = (older: OlderRecord): RunRecord =>
+    withGapsStated(due.reduce((record, { derive }) => derive(record), older));
+  return OlderRecord.transform(migrate).safeParse(withNewerFields(stored));
 }

@@ -359,7 +359,15 @@ const cases: Record<string, Case> = {
   ],
 };
 
-const twin = { path: '/my cluster', writes: true, standIns: [], lines: {} };
+const twin = {
+  path: '/my cluster',
+  writes: true,
+  standIns: [],
+  lines: {},
+  timers: [],
+  statements: [],
+  definitions: {},
+};
 const audited = (record: RunRecord, ...findings: Partial<KeptFinding>[]): RunRecord => ({
   ...record,
   twin: {

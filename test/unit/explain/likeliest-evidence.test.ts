@@ -176,7 +176,7 @@ describe('the holders of a busy mount', () => {
     const record = stalledRun([...stop, begins(48, 'nfs02', 'start', 'fs'), ends(49, 'nfs02', 'fs')]);
     const inspections = {
       healthy: null,
-      outages: [{ atMs: 20_000, proofs: [], machines: { nfs01: { holder } } }],
+      outages: [{ atMs: 20_000, proofs: [], machines: { nfs01: { holder } }, notKnown: { machines: {} } }],
     };
     return outageOf({ ...record, inspections }).causes[0]?.because;
   };

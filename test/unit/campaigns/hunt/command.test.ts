@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { readStepsFile, stepsFileText } from '../../../../lab/campaigns/hunt/steps-file.ts';
 import { findingsIn } from '../../../../lab/campaigns/hunt/findings.ts';
 import { scenarioOf } from '../../../../lab/campaigns/hunt/scenario.ts';
-import { addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
+import { addMissingServers } from '../../../../lab/store/migrations/older-hunt.ts';
 import type { Step } from '../../../../lab/results/hunts/hunt-steps.ts';
 import type { Hunt } from '../../../../lab/results/hunts/hunt.ts';
 import { initialState, type ServerState } from '../../../../lab/results/state/cluster-state.ts';

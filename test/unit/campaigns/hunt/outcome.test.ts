@@ -7,7 +7,7 @@ import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
 import { scenarioOf } from '../../../../lab/campaigns/hunt/scenario.ts';
 import { withDetails } from '../../../../lab/software/event-details.ts';
 import { migrateEvents } from '../../../../lab/store/migrations/older-details.ts';
-import { addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
+import { addMissingServers } from '../../../../lab/store/migrations/older-hunt.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { TimeoutError } from '../../../../lab/util/errors.ts';
@@ -182,7 +182,10 @@ describe('the outcome of a try', () => {
         without,
         startsOn: 'nfs02',
       };
-      const inspections = { healthy: null, outages: [{ atMs: 40_000, machines: {}, proofs: [proof] }] };
+      const inspections = {
+        healthy: null,
+        outages: [{ atMs: 40_000, machines: {}, notKnown: { machines: {} }, proofs: [proof] }],
+      };
       return outcomeOf({ ...recordOf(crash, [9]), inspections }, []).harm?.causeId;
     };
     expect([causeWith('failure'), causeWith('location')]).to.deep.equal(['resource-failed', undefined]);

@@ -4,7 +4,7 @@ import { headlineOf, summaryOf } from '../../../../reports/hunt/words.ts';
 import { mergeShards } from '../../../../lab/campaigns/hunt/same-hunt.ts';
 import { saveHunt } from '../../../../lab/campaigns/hunt/hunt-folder.ts';
 import { runHunt, type HuntContext } from '../../../../lab/campaigns/hunt/run-hunt.ts';
-import { addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
+import { addMissingServers } from '../../../../lab/store/migrations/older-hunt.ts';
 import type { Step } from '../../../../lab/results/hunts/hunt-steps.ts';
 import type { Hunt } from '../../../../lab/results/hunts/hunt.ts';
 import { failureOf } from '../../../fakes/failure.ts';
@@ -16,6 +16,8 @@ const stored = (changes: Partial<Hunt>): Hunt => ({
   stack: 'heartbeat-sarge',
   name: 'a',
   set: [],
+  cluster: null,
+  suspects: [],
   seed: 1,
   actions: ['power-off'],
   lag: 4,

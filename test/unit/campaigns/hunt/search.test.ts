@@ -10,10 +10,16 @@ import type { Step } from '../../../../lab/results/hunts/hunt-steps.ts';
 import type { Try } from '../../../../lab/results/hunts/hunt.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeTargets } from '../../../fakes/stage.ts';
-import { addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
+import { addMissingServers } from '../../../../lab/store/migrations/older-hunt.ts';
 import { causes, simulated } from './simulated-cluster.ts';
 
-const setup: Setup = { seed: 7, actions: actionsFor(fakeTargets), lag: 4, shard: { index: 1, of: 1 } };
+const setup: Setup = {
+  seed: 7,
+  actions: actionsFor(fakeTargets),
+  lag: 4,
+  suspects: [],
+  shard: { index: 1, of: 1 },
+};
 const quickly = (steps: Step[]) => Promise.resolve(simulated(steps));
 
 async function hunt(most: number, changes: Partial<Setup> = {}, run = quickly): Promise<Try[]> {

@@ -1,4 +1,4 @@
-import { addMissingCauseId, addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
+import { addMissingCauseId, addMissingServers } from '../../../../lab/store/migrations/older-hunt.ts';
 import type { Role, Step } from '../../../../lab/results/hunts/hunt-steps.ts';
 import type { Violation, Outcome } from '../../../../lab/results/hunts/hunt.ts';
 
@@ -33,7 +33,7 @@ export function simulated(steps: readonly Step[], { isSafe = false } = {}): Outc
   const harm: Violation | undefined =
     cause === undefined || isSafe
       ? undefined
-      : addMissingCauseId<Violation>({ kind: 'lost-writes', cause, message: 'some are missing' });
+      : addMissingCauseId({ kind: 'lost-writes', cause, message: 'some are missing' });
   const state = both
     .map((role) => `${down.has(role) ? 'down' : role}${behind.has(role) ? ', old data' : ''}`)
     .join(' | ');
@@ -41,6 +41,7 @@ export function simulated(steps: readonly Step[], { isSafe = false } = {}): Outc
   return {
     run: 'a-run',
     digest: '',
+    recordSchema: null,
     isMissed: false,
     timeline: [],
     moments: harm ? [] : [addMissingServers(moment)],

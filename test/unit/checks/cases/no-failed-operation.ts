@@ -6,7 +6,7 @@ import type { CheckCases } from '../check-cases.ts';
 function withErrors(
   errors: Record<string, number>,
   changes: Partial<RunRecord> = {},
-  workload?: string,
+  workload = 'unknown',
 ): RunRecord {
   const record = exampleRecord(changes);
   return {

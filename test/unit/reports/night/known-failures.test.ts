@@ -68,17 +68,13 @@ describe('known failures in the reports of a night', () => {
     expect(lastColumn).to.deep.equal(['known_failure', 'locks failed', '9 writes lost; locks failed', '']);
   });
 
-  it('are a list in the JSON, which older documents may lack', () => {
+  it('are a list in the JSON', () => {
     const text = renderNightJson(report);
     expect(NightDocument.parse(JSON.parse(text)).knownFailures).to.deep.equal([
       { cell: 's/halt', ...check },
       { cell: 's/cut', ...loss },
       { cell: 's/cut', ...check },
     ]);
-    const older: unknown = JSON.parse(text, (name, value: unknown) =>
-      name === 'knownFailures' ? undefined : value,
-    );
-    expect(NightDocument.parse(older).knownFailures).to.deep.equal([]);
   });
 
   it('are escaped', () => {

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import type { RunRecord } from '../../../../lab/results/record.ts';
+import { recordOf } from '../../../../lab/store/read-record.ts';
 import { differenceLines, inspectionViewsOf } from '../../../../reports/run/differences.ts';
 import { screenOf } from '../../../../reports/shared/terminal-text.ts';
 import { afterMove, client, inspectedRun, standby, type Changes } from '../../../fixtures/inspected-run.ts';
@@ -105,7 +106,7 @@ describe('the differences in a report', () => {
     const run = inspectedRun({ outages: [] });
     const inspection = { machines: { sv01: client } };
     const inspections = { healthy: inspection, outages: [{ ...inspection, atMs: 30_000, proofs: [] }] };
-    expect(rowsOf({ ...run, inspections })).to.deep.equal([
+    expect(rowsOf(recordOf({ ...run, inspections, schema: 14 }, 'old'))).to.deep.equal([
       "cluster not known: Pacemaker's view (no reason was recorded)",
       'nfs01 not known: its state (no reason was recorded)',
       'nfs02 not known: its state (no reason was recorded)',

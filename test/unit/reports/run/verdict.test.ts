@@ -69,7 +69,17 @@ describe('the summary of a run', () => {
       'The data was not fully checked: no other client or replica read the 1515 acknowledged writes of sv01.',
     ],
     [
-      exampleRecord({ twin: { path: '.', writes: false, standIns: [], lines: {} } }),
+      exampleRecord({
+        twin: {
+          path: '.',
+          writes: false,
+          standIns: [],
+          lines: {},
+          timers: [],
+          statements: [],
+          definitions: {},
+        },
+      }),
       'These clients only send requests; no data was checked.',
     ],
   ] as [RunRecord, string][])

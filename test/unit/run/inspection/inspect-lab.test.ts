@@ -53,8 +53,8 @@ describe('the inspection of a lab', () => {
       const { cluster, commands } = clusterOf(hasPacemaker);
       const inspection = await inspectLab(cluster, { skipped: ['ash'] }, signal);
       expect(inspection.machines).to.deep.equal({ yew: ofServer, sv01: ofClient });
-      expect(inspection.notKnown?.machines).to.have.keys('yew', 'sv01');
-      expect(inspection.notKnown?.machines['yew']?.route).to.equal('the answer was cut off');
+      expect(inspection.notKnown.machines).to.have.keys('yew', 'sv01');
+      expect(inspection.notKnown.machines['yew']?.route).to.equal('the answer was cut off');
       const expected = ['yew: perl -e', 'sv01: perl -e', ...(hasPacemaker ? ['yew: nice cibadmin'] : [])];
       expect(commands.map((each) => each.split(' ', 3).join(' '))).to.deep.equal(expected);
     }
@@ -86,11 +86,11 @@ describe('the inspection of a lab', () => {
       { outOfReach: ['sv01'] },
       signal,
     );
-    const reasons = Object.values(inspection.notKnown?.machines ?? {}).map((each) => [
+    const reasons = Object.values(inspection.notKnown.machines).map((each) => [
       ...new Set(Object.values(each)),
     ]);
     expect(inspection.machines).to.deep.equal({});
     expect(reasons).to.deep.equal([['perl: not found'], ['no answer within 25 s'], ['it was out of reach']]);
-    expect(inspection.notKnown?.pacemaker?.cib).to.equal('no server could be inspected');
+    expect(inspection.notKnown.pacemaker?.cib).to.equal('no server could be inspected');
   });
 });

@@ -49,7 +49,7 @@ async function run({ events = [], stalls = [], isAway = false, repairsAt = [], e
     inspect: async (skipped, signal) => {
       log.push([`inspect at ${nowMs / 1000}`, ...skipped].join(' without '));
       await pause(2000, signal);
-      return { machines: {}, proofs: [] };
+      return { machines: {}, notKnown: { machines: {} }, proofs: [] };
     },
   });
   for (const seconds of repairsAt)

@@ -513,7 +513,16 @@ describe('the journal', () => {
 
 describe('the command that repeats a run on a twin', () => {
   it('keeps the load and the length of the pause, or it would try something else', () => {
-    const twin = { path: './cluster', writes: true, standIns: [], lines: {}, set: ['token=1500'] };
+    const twin = {
+      path: './cluster',
+      writes: true,
+      standIns: [],
+      lines: {},
+      timers: [],
+      statements: [],
+      definitions: {},
+      set: ['token=1500'],
+    };
     const { spec: base, remove } = fakeSpec(fakeLab().lab);
     remove();
     const spec = {
