@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scenarios, stacks } from '../lab/cli/registry.ts';
+import { stacks } from '../lab/cli/registry/stacks.ts';
+import { scenarios } from '../lab/cli/registry/scenarios.ts';
 import { outdated, resultsTable, type Results } from './results-tables.ts';
 import { formatted } from '../test/formatted.ts';
 

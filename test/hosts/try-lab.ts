@@ -1,7 +1,7 @@
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { stacks } from '../../lab/cli/registry.ts';
+import { stacks } from '../../lab/cli/registry/stacks.ts';
 import { hostClock } from '../../lab/util/time/lab-clock.ts';
 import { RunSummary } from '../../lab/results/run-summary.ts';
 import { problemOf } from './judge.ts';

@@ -1,6 +1,6 @@
 // The command itself, with the real tools. The cases for each rule are in test/unit/audit.
 import { expect } from 'chai';
-import { stacks } from '../../lab/cli/registry.ts';
+import { stacks } from '../../lab/cli/registry/stacks.ts';
 import { planOf } from '../unit/stack/plans/plan-of.ts';
 import { removeWorkFolder } from '../e2e/rig.ts';
 import { below, edited, filesOf, folderWith, sound, type Files } from './files.ts';

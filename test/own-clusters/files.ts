@@ -25,10 +25,9 @@ export const published = readdirSync(new URL('../../examples', import.meta.url))
 
 export const example = (name: string) =>
   fileURLToPath(
-    new URL(
-      `${published.includes(name) ? '../../examples' : '../fixtures/clusters'}/${name}`,
-      import.meta.url,
-    ),
+    published.includes(name)
+      ? new URL(`../../examples/${name}`, import.meta.url)
+      : new URL(`../fixtures/clusters/${name}`, import.meta.url),
   );
 
 export const filesOf = (name: string): Files => filesIn(example(name));

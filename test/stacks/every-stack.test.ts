@@ -1,4 +1,4 @@
-import { stacks } from '../../lab/cli/registry.ts';
+import { stacks } from '../../lab/cli/registry/stacks.ts';
 import { removeWorkFolder } from '../e2e/rig.ts';
 import { stackSurvives } from './stack-survives.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { stacks } from '../../lab/cli/registry.ts';
+import { stacks } from '../../lab/cli/registry/stacks.ts';
 import { lab, processesLeft } from '../e2e/rig.ts';
 import { expectVerdict, soundRun } from '../e2e/sound-run.ts';
 import { expectPhasesToAddUp, failedChecks } from './stack-survives.ts';

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { expect } from 'chai';
 import { servedWhenOwed, stepsTaken } from '../../lab/campaigns/hunt/checks.ts';
 import { checkCatalogue, type CheckDescription } from '../../lab/checks/parts/catalogue.ts';
-import { scenarios } from '../../lab/cli/registry.ts';
+import { scenarios } from '../../lab/cli/registry/scenarios.ts';
 import { expectGeneratedPage } from './generated-page.ts';
 
 const introduction = `A check asks one question about a run. The run fails if any check fails; otherwise it is \`unknown\` if any check is.

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { catalogue } from '../../lab/own-cluster/audit/catalogue.ts';
 import { labJsonSchema } from '../../lab/cli/labs/config.ts';
 import { createProgram } from '../../lab/cli/program.ts';
-import { scenarios } from '../../lab/cli/registry.ts';
+import { scenarios } from '../../lab/cli/registry/scenarios.ts';
 import { knownCommands } from '../../lab/cli/load-commands.ts';
 import { namedFaults } from '../../lab/faults/parts/catalogue.ts';
 import { phases } from '../../lab/results/phases.ts';

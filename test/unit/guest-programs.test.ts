@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import { stacks } from '../../lab/cli/registry.ts';
+import { stacks } from '../../lab/cli/registry/stacks.ts';
 import { findProgram } from '../../lab/machines/host/programs.ts';
 import { clientProgram, clientPrograms } from '../../lab/run/writers/client-program.ts';
 import { agentFiles, agentProgram } from '../../lab/real-cluster/clients/keeper.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { existsSync } from 'node:fs';
 import { editionsOf } from '../../lab/stack/editions.ts';
-import { stacks } from '../../lab/cli/registry.ts';
+import { stacks } from '../../lab/cli/registry/stacks.ts';
 import type { VagrantProvider } from '../../lab/vagrantfile/request.ts';
 import { vagrantfile } from '../../Vagrantfile.ts';
 import {

@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { statSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { stackNamed } from '../../lab/cli/registry.ts';
+import { stackNamed } from '../../lab/cli/registry/stacks.ts';
 import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
 import { kernelArguments } from '../../lab/providers/qemu/arguments.ts';
 import { ensureImage } from '../../lab/providers/qemu/image.ts';

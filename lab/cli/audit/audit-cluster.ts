@@ -13,7 +13,7 @@ import type { LabConfig } from '../labs/config.ts';
 import type { ClusterRequest } from '../labs/request.ts';
 import { twinFrom } from '../load/load-twin.ts';
 import { askAboutConfigurations, type OpenedCluster } from '../load/open-cluster.ts';
-import { scenarioNamed } from '../registry.ts';
+import { scenarioNamed } from '../registry/scenarios.ts';
 
 export interface AuditRequest {
   /** The folder or archive with the files. */

@@ -16,7 +16,7 @@ import { openCluster } from '../load/open-cluster.ts';
 import { setOption } from '../options.ts';
 import { print, printJson } from '../output.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { stacks } from '../registry.ts';
+import { stacks } from '../registry/stacks.ts';
 import { managerOf } from '../../own-cluster/resources.ts';
 import { managerNamed } from '../../software/managers.ts';
 

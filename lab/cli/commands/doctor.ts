@@ -20,7 +20,8 @@ import { vagrantCandidates } from '../labs/candidates.ts';
 import { askedProvider, configFile, readConfig, type LabConfig } from '../labs/config.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { layoutOf, painter, printColoured, printJson, printNote, table } from '../output.ts';
-import { providers, stacks } from '../registry.ts';
+import { stacks } from '../registry/stacks.ts';
+import { providers } from '../registry/providers.ts';
 import { withProgress } from '../terminal/progress.ts';
 
 export const examples: Examples = [

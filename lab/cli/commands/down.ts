@@ -9,7 +9,7 @@ import { failedLabs, failedLogsDirectory, labDirectory, labsHome } from '../../r
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { printResult, printNote } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
-import { openProvider } from '../registry.ts';
+import { openProvider } from '../registry/providers.ts';
 import { checkedName, labNameOf } from '../labs/lab-name.ts';
 import { existingLab } from '../labs/request.ts';
 

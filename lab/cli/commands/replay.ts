@@ -26,7 +26,9 @@ import { platformOf } from '../../stack/application-settings.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { providerSettings, readConfig } from '../labs/config.ts';
 import type { RequestedLab } from '../labs/request.ts';
-import { openProvider, scenarios, stacks } from '../registry.ts';
+import { stacks } from '../registry/stacks.ts';
+import { openProvider } from '../registry/providers.ts';
+import { scenarios } from '../registry/scenarios.ts';
 import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
 import { labOf, timingOf } from '../results/failed-runs.ts';
 

@@ -22,7 +22,7 @@ import { failedBatches, repeatCommand, type Batch } from '../results/failed-runs
 import { writeReports } from '../results/run-reports.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { labRequest, type ClusterOptions } from '../labs/request.ts';
-import { scenarios } from '../registry.ts';
+import { scenarios } from '../registry/scenarios.ts';
 import { checkOwn } from '../load/check-own.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
 

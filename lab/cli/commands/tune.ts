@@ -22,7 +22,7 @@ import { ensureSuited, scenarioFrom } from '../load/own-scenario.ts';
 import { jobsOption, oneStack, outOption, sameStackOption, setOption, stackArgument } from '../options.ts';
 import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
-import { scenarioNamed } from '../registry.ts';
+import { scenarioNamed } from '../registry/scenarios.ts';
 import { displayPath } from '../results/print-run.ts';
 import { styleOf, withProgress } from '../terminal/progress.ts';
 import { filesSubject } from '../tune/files-subject.ts';

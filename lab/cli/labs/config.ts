@@ -13,7 +13,8 @@ import {
   type YamlPath,
 } from '../../util/input/yaml.ts';
 import { currentSystems } from '../../machines/platforms/current-systems.ts';
-import { stacks, type ProviderOptions } from '../registry.ts';
+import { stacks } from '../registry/stacks.ts';
+import type { ProviderOptions } from '../registry/providers.ts';
 import { editionsOf } from '../../stack/editions.ts';
 import { isPath } from '../load/own-file.ts';
 import { TwinOptions } from '../../own-cluster/twin-options.ts';

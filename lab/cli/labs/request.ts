@@ -34,7 +34,8 @@ import {
   maxStallOf,
   type ApplicationOptions,
 } from '../options.ts';
-import { openProvider, stackNamed } from '../registry.ts';
+import { stackNamed } from '../registry/stacks.ts';
+import { openProvider } from '../registry/providers.ts';
 import { stackAt, stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
 

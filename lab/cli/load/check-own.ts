@@ -4,7 +4,7 @@ import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { clusterRequest, type ClusterOptions } from '../labs/request.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { scenarioNamed } from '../registry.ts';
+import { scenarioNamed } from '../registry/scenarios.ts';
 import { isPath, ownExports, invalidFile } from './own-file.ts';
 import { loadScenario, ensureSuited } from './own-scenario.ts';
 import { printResult } from '../output.ts';

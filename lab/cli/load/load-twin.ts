@@ -7,7 +7,7 @@ import { applicationSettings } from '../../stack/application-settings.ts';
 import { rememberStackFile, checkedSettings } from '../../stack/settings.ts';
 import { UsageError } from '../../util/errors.ts';
 import type { CliContext } from '../program.ts';
-import { stacks } from '../registry.ts';
+import { stacks } from '../registry/stacks.ts';
 import { openCluster, type OpenedCluster } from './open-cluster.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
 import type { OwnPackages } from '../../machines/platforms/platform.ts';

@@ -3,7 +3,8 @@ import type { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
 import { schemaProblems } from '../../util/input/strict-schema.ts';
 import { importOwnModule } from './own-module.ts';
-import { scenarios, stacks } from '../registry.ts';
+import { stacks } from '../registry/stacks.ts';
+import { scenarios } from '../registry/scenarios.ts';
 
 const exampleHint = 'docs/own-scenarios.md has a complete example';
 

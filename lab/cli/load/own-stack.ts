@@ -10,7 +10,7 @@ import { rememberStackFile, resolveSettings } from '../../stack/settings.ts';
 import { LabError, messageOf } from '../../util/errors.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 import { schemaProblems, strictShape } from '../../util/input/strict-schema.ts';
-import { stackNamed, stacks } from '../registry.ts';
+import { stackNamed, stacks } from '../registry/stacks.ts';
 import { checkedExport, isPath, ownExports, invalidFile, type OwnExports } from './own-file.ts';
 import { placeOf } from './own-module.ts';
 import { ensureTrusted } from './trusted-file.ts';

@@ -16,7 +16,7 @@ import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext } from '../program.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, type LabConfig } from '../labs/config.ts';
-import { openProvider } from '../registry.ts';
+import { openProvider } from '../registry/providers.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 

@@ -3,7 +3,8 @@ import type { PlannedCell } from '../../campaigns/nightly/matrix.ts';
 import type { BuiltInFailure } from '../../results/nights/known-failure.ts';
 import { sameSettings } from '../../results/nights/night.ts';
 import { resolveSettings } from '../../stack/settings.ts';
-import { scenarios, stacks } from '../registry.ts';
+import { stacks } from '../registry/stacks.ts';
+import { scenarios } from '../registry/scenarios.ts';
 
 /**
  * Returns the known failure of a cell, provided that it runs a built-in scenario on a built-in stack with its

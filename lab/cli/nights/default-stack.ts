@@ -8,7 +8,7 @@ import { configFile, type LabConfig } from '../labs/config.ts';
 import { stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted } from '../load/trusted-file.ts';
 import type { CliContext } from '../program.ts';
-import { stacks } from '../registry.ts';
+import { stacks } from '../registry/stacks.ts';
 
 export const stackOfVariant = (name: string): string => name.replace(/[@+].*/, '');
 

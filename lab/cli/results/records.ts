@@ -12,7 +12,7 @@ import { readRecordFile } from '../../store/record-files.ts';
 import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
 import { judgeRun } from '../../run/record/judge-run.ts';
-import { scenarios } from '../registry.ts';
+import { scenarios } from '../registry/scenarios.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
 import { measurementChecks } from '../../checks/parts/measurement-checks.ts';
 

@@ -1,7 +1,7 @@
 import { work } from '../../campaigns/workers/worker.ts';
 import { scenarioFiles } from '../../scenario.ts';
 import { HostError } from '../../util/errors.ts';
-import { scenarioNamed } from '../registry.ts';
+import { scenarioNamed } from '../registry/scenarios.ts';
 import { loadScenario } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
 

@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { scenarios } from '../../../lab/cli/registry.ts';
+import { scenarios } from '../../../lab/cli/registry/scenarios.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 describe('completion in bash', () => {

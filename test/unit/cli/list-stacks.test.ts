@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { describeRuns, stackRuns, type StackRuns } from '../../../lab/cli/commands/list.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { summaryOf } from '../../../lab/results/summarise.ts';

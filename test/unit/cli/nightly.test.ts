@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { hostClassOf } from '../../../lab/results/host-class.ts';
 import { Night } from '../../../lab/results/nights/night.ts';
 import { saveNight } from '../../../lab/store/night-files.ts';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { editionsOf } from '../../../lab/stack/editions.ts';
-import { stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 async function printed(folder: string, argv: readonly string[]): Promise<string> {

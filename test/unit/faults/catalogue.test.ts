@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { expect } from 'chai';
 import { faultNamed, namedFaults } from '../../../lab/faults/parts/catalogue.ts';
 import type { FaultSite } from '../../../lab/faults/parts/fault-site.ts';
-import { stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { UsageError } from '../../../lab/util/errors.ts';
 import { withEffectsOfName } from '../../../lab/store/migrations/older-effects.ts';

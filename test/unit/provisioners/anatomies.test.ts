@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
-import { stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Stack } from '../../../lab/stack.ts';
 import { heartbeatLennyVm } from '../../../provisioners/heartbeat-lenny-vm.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { PhaseMarker, Stack, Takeover } from '../../../lab/stack.ts';
 import { heartbeatEtchApache } from '../../../provisioners/heartbeat-etch-apache.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { stackNamed } from '../../../lab/cli/registry.ts';
+import { stackNamed } from '../../../lab/cli/registry/stacks.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 
 /** Events of a failover to nfs02 in the order in which they happen, and the phase that each one ends. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { isDue, resultsIn } from '../../../bench/results-tables.ts';
-import { stackNamed, stacks } from '../../../lab/cli/registry.ts';
+import { stackNamed, stacks } from '../../../lab/cli/registry/stacks.ts';
 import { judgeNight } from '../../../lab/campaigns/nightly/regressions/judge-night.ts';
 import type { RunSummary } from '../../../lab/results/run-summary.ts';
 import type { BuiltInFailure } from '../../../lab/results/nights/known-failure.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { blueprintOf } from '../../../lab/stack/editions.ts';
-import { stackNamed } from '../../../lab/cli/registry.ts';
+import { stackNamed } from '../../../lab/cli/registry/stacks.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 

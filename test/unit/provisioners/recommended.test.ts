@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Stack } from '../../../lab/stack.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { stackNamed } from '../../../lab/cli/registry.ts';
+import { stackNamed } from '../../../lab/cli/registry/stacks.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { UsageError } from '../../../lab/util/errors.ts';
 

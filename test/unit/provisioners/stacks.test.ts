@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import { stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import type { Setting } from '../../../lab/stack.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { planOf } from '../stack/plans/plan-of.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { phaseFacts, phaseLabel } from '../../../lab/results/phases.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 

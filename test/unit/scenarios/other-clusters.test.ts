@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { scenarioNamed } from '../../../lab/cli/registry.ts';
+import { scenarioNamed } from '../../../lab/cli/registry/scenarios.ts';
 import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { initialState } from '../../../lab/results/state/cluster-state.ts';
 import { nextState } from '../../../lab/explain/history/next-state.ts';

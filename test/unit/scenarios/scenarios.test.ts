@@ -1,7 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
-import { scenarios, stacks } from '../../../lab/cli/registry.ts';
+import { stacks } from '../../../lab/cli/registry/stacks.ts';
+import { scenarios } from '../../../lab/cli/registry/scenarios.ts';
 import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { failureOf } from '../../fakes/failure.ts';

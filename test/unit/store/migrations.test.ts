@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { scenarios } from '../../../lab/cli/registry.ts';
+import { scenarios } from '../../../lab/cli/registry/scenarios.ts';
 import { recordSchema } from '../../../lab/results/record.ts';
 import { judgeRun } from '../../../lab/run/record/judge-run.ts';
 import { openStore } from '../../../lab/store/open-store.ts';

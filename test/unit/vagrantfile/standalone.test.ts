@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { editionsOf } from '../../../lab/stack/editions.ts';
-import { stackNamed, stacks } from '../../../lab/cli/registry.ts';
+import { stackNamed, stacks } from '../../../lab/cli/registry/stacks.ts';
 import { nodeNamed } from '../../../lab/machines/topology.ts';
 import { withRealDisks } from '../../../lab/vagrantfile/standalone/disks.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';

@@ -18,7 +18,7 @@ import { fakeTargets, fakeStage } from '../../../fakes/stage.ts';
 import { inFolder, runLab } from '../../cli/run-lab.ts';
 import { simulated } from './simulated-cluster.ts';
 import { isPath, ownExports } from '../../../../lab/cli/load/own-file.ts';
-import { scenarios } from '../../../../lab/cli/registry.ts';
+import { scenarios } from '../../../../lab/cli/registry/scenarios.ts';
 
 const steps: Step[] = [
   { do: 'port-cut', on: 'standby' },

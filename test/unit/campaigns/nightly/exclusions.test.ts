@@ -1,7 +1,8 @@
 import { expect } from 'chai';
 import { parseNightConfig } from '../../../../lab/campaigns/nightly/config.ts';
 import { nightMatrix, type Matrix, type NightOverrides } from '../../../../lab/campaigns/nightly/matrix.ts';
-import { scenarios, stacks } from '../../../../lab/cli/registry.ts';
+import { stacks } from '../../../../lab/cli/registry/stacks.ts';
+import { scenarios } from '../../../../lab/cli/registry/scenarios.ts';
 import { capabilities } from '../../../../lab/provider.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 

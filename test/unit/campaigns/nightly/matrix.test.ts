@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { scenarios, stacks } from '../../../../lab/cli/registry.ts';
+import { stacks } from '../../../../lab/cli/registry/stacks.ts';
+import { scenarios } from '../../../../lab/cli/registry/scenarios.ts';
 import { HostError, UsageError } from '../../../../lab/util/errors.ts';
 import { parseNightConfig } from '../../../../lab/campaigns/nightly/config.ts';
 import { labNameOf } from '../../../../lab/campaigns/nightly/lab-name.ts';

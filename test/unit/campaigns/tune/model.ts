@@ -3,7 +3,7 @@ import type { RunRequest, Runs } from '../../../../lab/campaigns/tune/runs.ts';
 import type { Change, Subject } from '../../../../lab/campaigns/tune/subject.ts';
 import { estimateTimeLeft } from '../../../../lab/campaigns/tune/time-left.ts';
 import { tune } from '../../../../lab/campaigns/tune/tune.ts';
-import { scenarioNamed } from '../../../../lab/cli/registry.ts';
+import { scenarioNamed } from '../../../../lab/cli/registry/scenarios.ts';
 import type { Tools } from '../../../../lab/own-cluster/tools/sandbox.ts';
 import type { CheckResult, RunRecord } from '../../../../lab/results/record.ts';
 import type { Flaw, Goal, Tuning } from '../../../../lab/results/tuning.ts';

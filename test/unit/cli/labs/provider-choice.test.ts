@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { vagrantCandidates } from '../../../../lab/cli/labs/candidates.ts';
 import { askedProvider } from '../../../../lab/cli/labs/config.ts';
-import { openProvider } from '../../../../lab/cli/registry.ts';
+import { openProvider } from '../../../../lab/cli/registry/providers.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { bestProvider, type Candidate } from '../../../../lab/machines/host/candidates.ts';

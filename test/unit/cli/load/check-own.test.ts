@@ -2,7 +2,7 @@ import { copyFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import { scenarios } from '../../../../lab/cli/registry.ts';
+import { scenarios } from '../../../../lab/cli/registry/scenarios.ts';
 import { unknownStageMembers } from '../../../../lab/cli/load/check-own.ts';
 import type { Scenario } from '../../../../lab/scenario.ts';
 import { inFolder, runLab } from '../run-lab.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import { stacks } from '../../../../lab/cli/registry.ts';
+import { stacks } from '../../../../lab/cli/registry/stacks.ts';
 import { loadStack, stackFrom } from '../../../../lab/cli/load/own-stack.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { failureOf } from '../../../fakes/failure.ts';

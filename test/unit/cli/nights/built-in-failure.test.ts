@@ -1,7 +1,8 @@
 import { expect } from 'chai';
 import type { PlannedCell } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { builtInFailureOf } from '../../../../lab/cli/nights/built-in-failure.ts';
-import { scenarioNamed, stackNamed } from '../../../../lab/cli/registry.ts';
+import { stackNamed } from '../../../../lab/cli/registry/stacks.ts';
+import { scenarioNamed } from '../../../../lab/cli/registry/scenarios.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import { exampleCell } from '../../../fixtures/night-plans.ts';
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { stacks } from '../../../../lab/cli/registry.ts';
+import { stacks } from '../../../../lab/cli/registry/stacks.ts';
 import { loadUserFiles, nightRequest } from '../../../../lab/cli/nights/night-request.ts';
 import type { CliContext } from '../../../../lab/cli/program.ts';
 import type { NightCell } from '../../../../lab/results/nights/night.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { scenarios } from '../../../../lab/cli/registry.ts';
+import { scenarios } from '../../../../lab/cli/registry/scenarios.ts';
 import type { Lab } from '../../../../lab/provider.ts';
 import { problemsOf } from '../../../../lab/results/cluster/health.ts';
 import { noTakeoverBudget } from '../../../../lab/run/analysis/no-takeover-budget.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { stacks } from '../../../../../lab/cli/registry.ts';
+import { stacks } from '../../../../../lab/cli/registry/stacks.ts';
 import { resolveSettings } from '../../../../../lab/stack/settings.ts';
 import { patchMessageWritesStep } from '../../../../../provisioners/parts/heartbeat/heartbeat-steps.ts';
 
