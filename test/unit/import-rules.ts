@@ -97,7 +97,7 @@ export const mayImport: Readonly<Record<string, string>> = {
   'lab/campaigns':
     'lab/campaigns/scheduler lab/results lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/util',
   'lab/campaigns/hunt':
-    'lab/campaigns/scheduler lab/campaigns/workers lab/run/cluster lab/run/record lab/store/migrations ' +
+    'lab/campaigns/scheduler lab/campaigns/workers lab/run/cluster lab/run/record lab/store ' +
     'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
   'lab/campaigns/tune':
     'lab/advice lab/campaigns/scheduler lab/campaigns/workers lab/check.ts lab/checks lab/own-cluster lab/results lab/run/cluster ' +
