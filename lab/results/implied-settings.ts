@@ -1,5 +1,4 @@
 import type { RunSummary } from './run-summary.ts';
-import { disagreementsIn } from './as-written.ts';
 
 type Settings = RunSummary['settings'];
 
@@ -35,14 +34,6 @@ const impliedByStack: Readonly<Record<string, Settings>> = {
 function impliedFor(settings: Settings): Settings {
   const stackSpecific = Object.entries(impliedByStack).find(([name]) => name in settings)?.[1];
   return { ...impliedSettings, ...stackSpecific };
-}
-
-/**
- * Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was
- * not overridden.
- */
-export function differsBetweenFiles(settings: Settings, name: string): boolean {
-  return disagreementsIn(settings).includes(name);
 }
 
 export function withImplied(settings: Settings): Settings {

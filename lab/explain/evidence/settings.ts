@@ -1,4 +1,4 @@
-import { differsBetweenFiles } from '../../results/implied-settings.ts';
+import { disagreementsIn } from '../../results/as-written.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { durationMs } from '../../util/time/duration.ts';
 
@@ -21,7 +21,7 @@ export function settingOf(
   const name = nameAmong(run, names);
   if (name === undefined) return twin && defaultValue && `${names.at(-1) ?? ''}=${defaultValue} (default)`;
   const option = name.replace(/.*\./, '');
-  if (differsBetweenFiles(settings, name) || !(name in settings))
+  if (disagreementsIn(settings).includes(name) || !(name in settings))
     return joinNotes(`${name} differs in your files`, citeLines(run, option));
   const value = settings[name];
   const shown = typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value);

@@ -1,5 +1,5 @@
 import type { Step } from '../../results/cluster/cluster-facts.ts';
-import { differsBetweenFiles } from '../../results/implied-settings.ts';
+import { disagreementsIn } from '../../results/as-written.ts';
 import { isClientPhase } from '../../results/phases.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
@@ -245,7 +245,7 @@ function citationOf(
 ): string | undefined {
   if (name === 'other-resources') return startedResourcesIn(span, stall) ?? governedBy;
   if (setting === undefined) return governedBy;
-  if (governedBy === undefined || differsBetweenFiles(stall.settings, setting))
+  if (governedBy === undefined || disagreementsIn(stall.settings).includes(setting))
     return settingOf(stall, [setting]);
   const { token, consensus } = stall.settings;
   const isMostlyConsensus =

@@ -105,7 +105,7 @@ export const TwinFacts = z.strictObject({
   statements: z.array(z.strictObject({ ...place, text: z.string() })),
   /** Where each resource is defined, by the name that events use for it. */
   definitions: z.record(z.string(), z.strictObject(place)),
-  /** The audit's findings, except those that a changed setting may have fixed. Absent without an audit. */
+  /** The audit's findings on the files, as the settings have edited them. Absent without an audit. */
   findings: z.array(KeptFinding).optional(),
   /** The settings that differ from the files, as arguments of `--set`. */
   set: z.array(z.string()).optional(),

@@ -8,7 +8,7 @@ import {
   type TakeoverSteps,
 } from '../../results/cluster/cluster-facts.ts';
 import { sum } from '../../results/figures.ts';
-import { differsBetweenFiles } from '../../results/implied-settings.ts';
+import { disagreementsIn } from '../../results/as-written.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Lab } from '../../provider.ts';
 import type { PhaseMarker, Takeover } from '../../stack.ts';
@@ -44,7 +44,7 @@ export function inspectedClusterOf(spec: LabSpec, lab: Lab): InspectedCluster {
 }
 
 function longestDetectionMs({ stack, settings }: LabSpec, topology: Topology): number | null {
-  if (Object.keys(settings).some((name) => differsBetweenFiles(settings, name))) return null;
+  if (disagreementsIn(settings).length > 0) return null;
   const [from = '', to = ''] = serversOf(topology).map(({ name }) => name);
   const { terms } = stack.budget({ cause: 'node-lost', from, to, emulated: true }, settings);
   const seconds = terms.filter(({ phases }) => phases?.includes('detect')).map((term) => term.seconds);

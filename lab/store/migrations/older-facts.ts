@@ -9,7 +9,7 @@ import {
   type TakeoverSteps,
 } from '../../results/cluster/cluster-facts.ts';
 import { sum } from '../../results/figures.ts';
-import { differsBetweenFiles } from '../../results/implied-settings.ts';
+import { disagreementsIn } from '../../results/as-written.ts';
 import { isClientPhase, phaseFacts } from '../../results/phases.ts';
 import type { Phase, Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
@@ -49,7 +49,7 @@ const detectionFactors = {
 
 function detectionMsOf({ settings }: OlderRecord): number | null {
   const timers = Object.entries(detectionFactors);
-  if (timers.some(([name]) => differsBetweenFiles(settings, name))) return null;
+  if (disagreementsIn(settings).some((name) => name in detectionFactors)) return null;
   const ms = sum(timers.map(([name, factor]) => factor * Number(settings[name] ?? 0)));
   return ms > 0 ? ms : null;
 }
