@@ -94,6 +94,22 @@ describe('nfs.conf', () => {
       '[nfsd]\nhost=a \\\n  lease-time=1\nlease-time=9\n',
     );
   });
+
+  it('has comments after a semicolon, and both kinds of quotes', () => {
+    const text = `[nfsd]\nlease-time=20 ; was 90\ngrace-time='30'\nscope="a;b" ; one\n`;
+    expect(pairsOf(readNfsConf([sourceOf(text)], [], []))).to.deep.equal([
+      '2: nfsd.lease-time=20',
+      '3: nfsd.grace-time=30',
+      '4: nfsd.scope=a;b',
+    ]);
+    expect(edited(text)).to.equal(text.replace('=20 ;', '=9 ;'));
+  });
+
+  it('gets a newline after a changed last line, which NFS would ignore without it', () => {
+    expect(edited('[nfsd]\nlease-time=20')).to.equal('[nfsd]\nlease-time=9\n');
+    expect(edited('[nfsd]\nthreads=8')).to.equal('[nfsd]\nthreads=8\nlease-time=9\n');
+    expect(edited('[nfsd]\nlease-time=20\n# end')).to.equal('[nfsd]\nlease-time=9\n# end');
+  });
 });
 
 describe('keepalived.conf', () => {

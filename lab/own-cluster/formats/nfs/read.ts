@@ -75,6 +75,6 @@ function optionsOf(source: Source, firstSection: string): Option[] {
     if (isHead) return [];
     if (option === undefined)
       throw unreadable(at, `'${text}' is neither a section nor an option`, 'write name=value');
-    return { name: `${section}.${option.name}`, value: option.value.text.replace(/^"|"$/g, ''), at };
+    return { name: `${section}.${option.name}`, value: option.value.text.replace(/^["']|["']$/g, ''), at };
   });
 }

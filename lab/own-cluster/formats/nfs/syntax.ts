@@ -10,6 +10,12 @@ export interface NfsLine extends Token {
   option?: { name: string; value: Token };
 }
 
+/** A semicolon after a value begins a comment, unless it is in quotes. */
+function withoutComment(value: Token): Token {
+  const text = /^(?:"[^"]*"|'[^']*'|[^;]*)/.exec(value.text)?.[0].trimEnd() ?? '';
+  return { ...value, text, to: value.from + text.length };
+}
+
 /** @param firstSection the section that includes this file */
 export function parseNfsConf(lines: readonly Line[], firstSection = ''): NfsLine[] {
   let section = firstSection;
@@ -20,7 +26,7 @@ export function parseNfsConf(lines: readonly Line[], firstSection = ''): NfsLine
       const [, opened] = /^\s*\[\s*([\w-]+).*\]$/.exec(line.text) ?? [];
       section = opened?.toLowerCase() ?? section;
       const [head = '', name] = /^\s*([\w.-]+)\s*=\s*/.exec(line.text) ?? [];
-      const option = name && { name: name.toLowerCase(), value: restAfter(line, head) };
+      const option = name && { name: name.toLowerCase(), value: withoutComment(restAfter(line, head)) };
       return { ...line, section, isHead: opened !== undefined, ...(option && { option }) };
     });
 }
