@@ -3,7 +3,6 @@ import { listed, moment, capitalised } from '../../shared/figures.ts';
 import { overlapsOf } from '../../../lab/results/cluster/overlaps.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
 import { replicationIn } from '../../../lab/software/replications.ts';
-import { drbdFacts } from '../../../lab/software/drbd/facts.ts';
 
 /** The things that only one server should hold at a time, in the order in which they are reported. */
 export const holdingKinds = ['address', 'announcement', 'service', 'replica'] as const;
@@ -29,9 +28,8 @@ export function delaySentences({ blow: delay }: RunRecord): string[] {
 }
 
 function holderSentences(record: RunRecord): string[] {
-  const { tenures: periods, durationMs, checks, measurement, twin, events } = record;
-  // A twin reports its shared disk or its address as if that were a replica of DRBD.
-  const holdingWords = holdingWordsFor((twin === undefined ? replicationIn(events) : drbdFacts).primaryTitle);
+  const { tenures: periods, durationMs, checks, measurement, events } = record;
+  const holdingWords = holdingWordsFor(replicationIn(events).primaryTitle);
   const overlaps = overlapsOf(periods);
   const hasGaps = checks.some(({ name, verdict }) => name === 'never-two-active' && verdict === 'unknown');
   const watched = holdingKinds.filter((of) => periods.some((period) => period.of === of));
