@@ -1,3 +1,4 @@
+import { table } from '../lab/cli/output.ts';
 import { benchAdvice } from './advice.ts';
 import { benchFabric } from './fabric.ts';
 import { benchFailoverTimes } from './failover-times.ts';
@@ -49,20 +50,7 @@ for (const name of wanted) {
   console.error(`measuring ${name} ...`);
   rows.push(...((await parts[name]?.()) ?? []));
 }
+const columns = ['what', 'measured', 'goal', 'ratio'] as const;
+const cells = rows.map((row) => columns.map((column) => row[column]));
 // A killed child's pipes may be held open by what it left running; the figures are complete.
-process.stdout.write(`${table(rows)}\n`, () => process.exit());
-
-function table(lines: readonly BenchRow[]): string {
-  const columns = ['what', 'measured', 'goal', 'ratio'] as const;
-  const width = (column: (typeof columns)[number]): number =>
-    Math.max(column.length, ...lines.map((line) => line[column].length));
-  const row = (cells: Readonly<Record<string, string>>): string =>
-    columns
-      .map((column) => (cells[column] ?? '').padEnd(width(column)))
-      .join('  ')
-      .trimEnd();
-  return [
-    row({ what: 'what', measured: 'measured', goal: 'goal', ratio: 'ratio' }),
-    ...lines.map((line) => row({ ...line })),
-  ].join('\n');
-}
+process.stdout.write(`${table([columns, ...cells])}\n`, () => process.exit());

@@ -1,10 +1,9 @@
 import { LabError, exitCode } from '../lab/util/errors.ts';
 import type { NightReport } from '../lab/results/nights/night-report.ts';
 import { renderNightCsv } from '../reports/night/csv.ts';
-import { renderNightHtml } from '../reports/night/html.ts';
+import { renderNightHtml, renderNightMarkdown } from '../reports/night/document.ts';
 import { renderNightJson } from '../reports/night/json.ts';
 import { renderNightJunit } from '../reports/night/junit.ts';
-import { renderNightMarkdown } from '../reports/night/markdown.ts';
 import { largeNight } from '../test/fixtures/night.ts';
 import type { BenchRow } from './row.ts';
 

@@ -1,6 +1,5 @@
 import type { RunSummary } from '../lab/results/run-summary.ts';
 import type { NightDocument } from '../reports/night/json.ts';
-import { tableLine } from '../reports/shared/markdown.ts';
 
 /** The text of each cell, by `stack/scenario`. */
 export type Results = ReadonlyMap<string, string>;
@@ -51,7 +50,7 @@ export function resultsTable(
     const texts = stacks.map((stack) => results.get(`${stack}/${scenario}`) ?? '–');
     return texts.every((text) => text === '–') ? [] : [[`\`${scenario}\``, ...texts]];
   });
-  return [head, head.map(() => '-'), ...rows].map(tableLine).join('\n');
+  return [head, head.map(() => '-'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
 /** Reads the tables that `resultsTable` wrote. */

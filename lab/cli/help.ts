@@ -1,4 +1,5 @@
 import type { CommandUnknownOpts, Help, Option } from '@commander-js/extra-typings';
+import { aligned } from '../../reports/document/terminal/layout.ts';
 
 /** The summary of every command, under the headings of `lab --help`. */
 export const commandGroups: Readonly<Record<string, Record<string, string>>> = {
@@ -63,10 +64,7 @@ export const helpLayout: Partial<Help> = {
 
 function overview(program: CommandUnknownOpts): string {
   const groups = Object.entries(commandGroups).map(([title, summaries]) =>
-    [
-      ...(title === '' ? [] : [title]),
-      columns(Object.entries(summaries).map(([name, summary]) => [name.padEnd(12), summary])),
-    ].join('\n'),
+    [...(title === '' ? [] : [title]), columns(Object.entries(summaries), 12)].join('\n'),
   );
   return [
     program.description(),
@@ -113,7 +111,8 @@ function pathOf(command: CommandUnknownOpts): string {
 }
 
 /** Formats [term, description] pairs as two aligned columns. */
-export function columns(lines: readonly (readonly [string, string])[]): string {
-  const width = Math.max(...lines.map(([term]) => term.length));
-  return lines.map(([term, text]) => `  ${term.padEnd(width)}  ${text}`.trimEnd()).join('\n');
+export function columns(lines: readonly (readonly [string, string])[], minWidth = 0): string {
+  return aligned(lines, [{ minWidth }])
+    .map((line) => `  ${line}`)
+    .join('\n');
 }

@@ -4,7 +4,8 @@ import type { Health } from '../stack.ts';
 import { printable, printableLines } from '../util/text/printable.ts';
 import type { CliContext, GlobalOptions, OutputStream } from './program.ts';
 import { jsonEscape } from '../../reports/shared/html.ts';
-import type { Layout, Paint } from '../../reports/shared/terminal-text.ts';
+import { aligned } from '../../reports/document/terminal/layout.ts';
+import type { Layout } from '../../reports/document/terminal/text.ts';
 
 /**
  * Prints a result on stdout, with terminal escape sequences made harmless. Use `printNote` for notes and
@@ -70,16 +71,12 @@ export function allowsAnimation(
   return options.colour && stream.isTTY === true && !env['NO_COLOR'] && !env['CI'] && env['TERM'] !== 'dumb';
 }
 
-export function painter(hasColour: boolean): Paint {
-  return (style, text) => (hasColour ? styleText(style, text) : text);
+export function painter(hasColour: boolean) {
+  return (style: Parameters<typeof styleText>[0], text: string): string =>
+    hasColour ? styleText(style, text) : text;
 }
 
 /** Formats rows as left-aligned columns. A heading, if there is one, is just the first row. */
 export function table(rows: readonly (readonly string[])[]): string {
-  const cells = rows.map((row) => row.map(printable));
-  const widths: number[] = [];
-  for (const row of cells)
-    for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, cell.length);
-  const padded = cells.map((row) => row.map((cell, i) => cell.padEnd(widths[i] ?? 0)));
-  return padded.map((row) => row.join('  ').trimEnd()).join('\n');
+  return aligned(rows.map((row) => row.map(printable))).join('\n');
 }

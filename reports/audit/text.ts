@@ -1,8 +1,11 @@
 import { catalogue, type FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import { isGap, severities, type AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import { counted } from '../../lab/util/text/counted.ts';
-import { hanging } from '../shared/terminal-text.ts';
 import type { Row } from '../../lab/own-cluster/audit/summary.ts';
+import { facts, group, indented, line, list, paragraph, section } from '../document/blocks.ts';
+import type { Content } from '../document/model.ts';
+import { terminalLines, terminalText } from '../document/terminal.ts';
+import { unwrapped } from '../document/text.ts';
 import { isOpen } from './for-ci.ts';
 
 export interface AuditReport {
@@ -17,75 +20,94 @@ export interface AuditReport {
 
 const maxTrusted = 6;
 
-const omitted = (count: number, noun: string): string[] =>
-  count > 0 ? [`  - ${counted(count, noun)}; see --json.`] : [];
+export function auditText(report: AuditReport, width: number): string {
+  return terminalLines(auditDocument(report), { colour: false, width }).join('\n');
+}
 
-export function auditText(
-  { understood, manager, consequences, election = [], findings, firstRun }: AuditReport,
-  width: number,
-): string {
-  const block = (title: string, lines: readonly string[]): string[] =>
-    lines.length === 0 ? [] : [title, ...lines, ''];
-  const table = (rows: readonly Row[]): string[] => {
-    const widest = Math.max(...rows.map(([label]) => label.length));
-    return rows.flatMap(([label, text]) => hanging(`  ${label.padEnd(widest)}  `, text, width));
-  };
-  const list = (some: readonly AuditFinding[], text = (each: AuditFinding) => each.message): string[] =>
-    some.flatMap((each) => hanging('  - ', `${text(each)} (${each.file}:${each.line})`, width));
-  const hint = (remedy: string): string[] => hanging('  hint: ', remedy, width);
+function auditDocument(report: AuditReport): Content {
+  const { understood, manager, consequences, election = [], findings, firstRun } = report;
   const open = findings.filter(isOpen);
   const gaps = open.filter(isGap);
   const unused = open.filter(({ id }) => id === 'not-read');
   const problems = open.filter((each) => !isGap(each) && !unused.includes(each));
-  const accepted = findings.filter((each) => each.accepted !== undefined);
+  const isPassed = gaps.length === 0 && !problems.some(({ severity }) => severity === 'serious');
+  const accepted = findings
+    .filter((each) => each.accepted !== undefined)
+    .map((each) => ({ ...each, message: `${each.id}: ${each.accepted ?? ''}` }));
+  const remediesForGaps = [...new Set(gaps.map(({ remedy }) => remedy))];
+  return [
+    section('Understood', indented(facts(understood))),
+    section(`What ${manager} does if each of these fails`, indented(facts(consequences))),
+    section('What keepalived does if each of these fails', indented(facts(election))),
+    problems.map(problemSection),
+    section('Accepted in lab.yaml', findingList(accepted)),
+    section('Not used', findingList(unused)),
+    standInSection(findings),
+    section('Not checked', [findingList(gaps), indented(remediesForGaps.map(hint))]),
+    group([
+      line(tallyOf(problems, gaps)),
+      firstRun !== undefined && line(`To measure a failover: ${firstRun}`),
+    ]),
+    isPassed && trustSection(findings),
+  ];
+}
+
+const hint = (remedy: string): Content => paragraph(remedy, { lead: 'hint: ' });
+
+function problemSection(problem: AuditFinding): Content {
+  const { id, severity, file, message, consequence, remedy, command } = problem;
+  return section(
+    `${file}:${problem.line}: ${severity}: ${id}`,
+    indented([
+      paragraph(`${message} ${consequence}`),
+      hint(remedy),
+      command !== undefined && line(`see it: ${command}`),
+    ]),
+  );
+}
+
+/** @param omitted counts the findings that are left out, e.g. `2 usual stand-ins` */
+function findingList(findings: readonly AuditFinding[], omitted: string | false = false): Content {
+  const items = findings.map((each) => `${each.message} (${each.file}:${each.line})`);
+  return list(omitted === false ? items : [...items, `${omitted}; see --json.`], { marker: 'dash' });
+}
+
+function standInSection(findings: readonly AuditFinding[]): Content {
   const standIns = findings.filter(({ id }) => id === 'stand-in');
   const important = standIns.filter(({ isRoutine }) => isRoutine !== true);
-  const standInLines = [...list(important), ...omitted(standIns.length - important.length, 'usual stand-in')];
+  const usual = standIns.length - important.length;
+  return section(
+    'Stand-ins of the twin',
+    findingList(important, usual > 0 && counted(usual, 'usual stand-in')),
+  );
+}
+
+function trustSection(findings: readonly AuditFinding[]): Content {
+  const trusted = findings.filter(({ id, accepted }) => id === 'taken-on-trust' && accepted === undefined);
+  const more = trusted.length - maxTrusted;
+  const omitted = more > 0 && counted(more, 'further assumption');
+  return section('Taken on trust', findingList(trusted.slice(0, maxTrusted), omitted));
+}
+
+function tallyOf(problems: readonly AuditFinding[], gaps: readonly AuditFinding[]): string {
   const countOf = (severity: string): number => problems.filter((each) => each.severity === severity).length;
   const counts = severities
     .map((name) => counted(countOf(name), name === 'serious' ? 'serious finding' : name))
     .join(', ');
-  const isPassed = gaps.length === 0 && countOf('serious') === 0;
-  const trusted = findings.filter(
-    ({ id, accepted: reason }) => id === 'taken-on-trust' && reason === undefined,
-  );
-  const trustLines = [
-    ...list(trusted.slice(0, maxTrusted)),
-    ...omitted(trusted.length - maxTrusted, 'further assumption'),
-  ];
-  return [
-    ...block('Understood', table(understood)),
-    ...block(`What ${manager} does if each of these fails`, table(consequences)),
-    ...block('What keepalived does if each of these fails', table(election)),
-    ...problems.flatMap(({ id, severity, file, line, message, consequence, remedy, command }) => [
-      `${file}:${line}: ${severity}: ${id}`,
-      ...hanging('  ', `${message} ${consequence}`, width),
-      ...hint(remedy),
-      ...(command === undefined ? [] : [`  see it: ${command}`]),
-      '',
-    ]),
-    ...block(
-      'Accepted in lab.yaml',
-      list(accepted, (each) => `${each.id}: ${each.accepted ?? ''}`),
-    ),
-    ...block('Not used', list(unused)),
-    ...block('Stand-ins of the twin', standInLines),
-    ...block('Not checked', [...list(gaps), ...[...new Set(gaps.map(({ remedy }) => remedy))].flatMap(hint)]),
-    gaps.length === 0
-      ? counts
-      : `Incomplete: ${counted(gaps.length, 'part')} could not be checked. In the rest: ${counts}`,
-    ...(firstRun === undefined ? [] : [`To measure a failover: ${firstRun}`]),
-    ...(isPassed && trusted.length > 0 ? ['', 'Taken on trust', ...trustLines] : []),
-  ].join('\n');
+  if (gaps.length === 0) return counts;
+  return `Incomplete: ${counted(gaps.length, 'part')} could not be checked. In the rest: ${counts}`;
 }
 
 /** What `lab explain <id>` prints. */
 export function ruleText(id: FindingId, width: number): string {
   const { finds, scenario, source } = catalogue[id];
-  return [
-    ...hanging(`${id}: `, finds, width),
-    ...(source === undefined ? [] : hanging('  source:  ', source, width)),
-    ...(scenario === undefined ? [] : [`  see it:  lab scenario ${scenario} --stack ./my-cluster`]),
-    `  accept:  in lab.yaml, accept: [{ id: ${id}, reason: ... }]`,
-  ].join('\n');
+  const details = facts([
+    ['source:', source],
+    ['see it:', scenario && unwrapped(`lab scenario ${scenario} --stack ./my-cluster`)],
+    ['accept:', unwrapped(`in lab.yaml, accept: [{ id: ${id}, reason: ... }]`)],
+  ]);
+  return terminalText(group([paragraph(finds, { lead: `${id}: ` }), indented(details)]), {
+    colour: false,
+    width,
+  });
 }

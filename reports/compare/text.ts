@@ -1,167 +1,142 @@
+import { shortSeconds } from '../../lab/results/figures.ts';
+import { realCluster } from '../../lab/results/host-class.ts';
+import { phaseLabel } from '../../lab/results/phases.ts';
+import { counted } from '../../lab/util/text/counted.ts';
+import { facts, group, indented, line, list, paragraph, section } from '../document/blocks.ts';
+import type { Content, Row, Text } from '../document/model.ts';
+import { numeric, table } from '../document/table.ts';
+import { terminalText } from '../document/terminal.ts';
+import type { Layout } from '../document/terminal/text.ts';
+import { dash, strong, toned, verdictBadge } from '../document/text.ts';
+import type { PhaseChange } from '../night/phases.ts';
+import { signedPercent, signedSeconds } from '../shared/figures.ts';
 import type { CellComparison, CellCounts, NightComparison } from './nights.ts';
 import type { Difference, RunComparison, RunSide, SecondsPair, WindowComparison } from './runs.ts';
-import { printable } from '../../lab/util/text/printable.ts';
-import { signedPercent, signedSeconds } from '../shared/figures.ts';
-import { counted } from '../../lab/util/text/counted.ts';
-import type { PhaseChange } from '../night/phases.ts';
-import { phaseLabel } from '../../lab/results/phases.ts';
-import {
-  aligned,
-  hanging,
-  paragraphs,
-  screenOf,
-  titled,
-  verdictStyle,
-  type Layout,
-  type Paint,
-} from '../shared/terminal-text.ts';
-import { realCluster } from '../../lab/results/host-class.ts';
-import { shortSeconds } from '../../lab/results/figures.ts';
 
 /** Renders two runs or two nights side by side for a terminal. */
-export function renderComparison(comparison: RunComparison | NightComparison, options: Layout): string {
-  const { width, paint } = screenOf(options);
-  return paragraphs(
-    comparison.kind === 'runs' ? runBlocks(comparison, width, paint) : nightBlocks(comparison, width, paint),
+export function renderComparison(comparison: RunComparison | NightComparison, layout: Layout): string {
+  return terminalText(
+    comparison.kind === 'runs' ? runsDocument(comparison) : nightsDocument(comparison),
+    layout,
   );
 }
 
-function runBlocks(comparison: RunComparison, width: number, paint: Paint): string[][] {
-  const { a, b, windows, errors, settings, versions, reasons } = comparison;
+const sides = [numeric('A'), numeric('B')];
+
+function runsDocument(comparison: RunComparison): Content {
+  const { a, b, warnings, windows, errors, settings, versions, reasons, parting } = comparison;
   const errorRows = errors.map((each) => [each.error, String(each.a), String(each.b)]);
+  // Clusters with other settings differ from their first moment, so their first different event says nothing.
+  const isExpectedToDiffer = settings.length > 0 && parting !== 'identical';
   return [
-    [...runHead('A', a, width, paint), ...runHead('B', b, width, paint)],
-    warningLines(comparison.warnings, width, paint),
-    isExpectedToDiffer(comparison) ? [] : firstDifferenceLines(comparison.parting, width),
-    ...windows.map((window) => windowLines(window, paint)),
-    dataAndLockLines(comparison),
-    errors.length === 0 ? [] : aligned([['errors', 'A', 'B'], ...errorRows]),
+    table('Runs', [{}, { minWidth: 'unknown'.length }, { wraps: true }], [runRow('A', a), runRow('B', b)]),
+    warningGroup(warnings),
+    !isExpectedToDiffer && firstDifference(parting),
+    windows.map(windowTable),
+    dataAndLockTable(comparison),
+    table('Errors', ['errors', ...sides], errorRows),
     reasons === undefined
-      ? titled('Different settings', differenceLines(settings, width), paint)
-      : titled(
-          'Why they differ',
-          reasons.flatMap((reason) => hanging('  ', reason, width)),
-          paint,
-        ),
-    titled('Different versions', differenceLines(versions, width), paint),
+      ? section('Different settings', list(settings.map(differenceText)))
+      : section('Why they differ', list(reasons)),
+    section('Different versions', list(versions.map(differenceText))),
   ];
 }
 
-/** Clusters with other settings differ from their first moment, so their first different event says nothing. */
-function isExpectedToDiffer({ settings, parting }: RunComparison): boolean {
-  return settings.length > 0 && parting !== 'identical';
-}
-
-function runHead(side: string, run: RunSide, width: number, paint: Paint): string[] {
-  const verdict = run.verdict.toUpperCase().padEnd(7);
-  const lead = `${side}  ${verdict}  `;
+function runRow(side: string, run: RunSide): Text[] {
   const edition = run.hostClass === realCluster ? '' : ` (${run.edition})`;
-  const text = `${run.scenario} on ${run.stack}${edition}, ${run.run}, ${run.hostClass}`;
-  const [first = '', ...rest] = hanging(lead, text, width);
-  return [`${side}  ${paint(verdictStyle[run.verdict], verdict)}  ${first.slice(lead.length)}`, ...rest];
+  return [
+    side,
+    verdictBadge(run.verdict),
+    `${run.scenario} on ${run.stack}${edition}, ${run.run}, ${run.hostClass}`,
+  ];
 }
 
 /** Says whether two runs in virtual time are identical, or where their events first differ. */
-export function firstDifferenceLines(
+export function firstDifference(
   difference: RunComparison['parting'],
-  width: number,
   { a, b } = { a: 'A', b: 'B' },
-): string[] {
+): Content {
   if (difference === null) return [];
   if (difference === 'identical')
-    return ['The runs are identical: every event and write happened at the same microsecond.'];
+    return line('The runs are identical: every event and write happened at the same microsecond.');
   if (difference.a === null && difference.b === null)
-    return ['The events are the same, but the runs differ in writes, stalls, locks, data or duration.'];
-  const side = (name: string, text: string | null): string[] =>
-    text === null ? [] : hanging(`  ${name}  `, printable(text), width);
-  return [
-    `The events are the same for ${(difference.atMs / 1000).toFixed(3)} s, then they differ:`,
-    ...side(a, difference.a),
-    ...side(b, difference.b),
+    return line('The events are the same, but the runs differ in writes, stalls, locks, data or duration.');
+  const events = facts([
+    [a, difference.a],
+    [b, difference.b],
+  ]);
+  const seconds = (difference.atMs / 1000).toFixed(3);
+  return group([line(`The events are the same for ${seconds} s, then they differ:`), indented(events)]);
+}
+
+function windowTable({ name, stall, clients, phases, predicted }: WindowComparison): Content {
+  const band = (range: WindowComparison['predicted']['a']): Text =>
+    range === null ? dash : `${range.fromSeconds.toFixed(1)}-${range.toSeconds.toFixed(1)} s`;
+  const hasPrediction = predicted.a !== null || predicted.b !== null;
+  const rows = [
+    ['stall', ...pairCells(stall)].map((cell) => strong(cell)),
+    ...clients.map((pair) => detailRow(pair.client, pair)),
+    ...phases.map(phaseRow),
+    ...(hasPrediction ? [['predicted', band(predicted.a), band(predicted.b)]] : []),
   ];
+  return table(name, [name, ...sides, numeric('change'), {}], rows);
 }
 
-function windowLines({ name, stall, clients, phases, predicted }: WindowComparison, paint: Paint): string[] {
-  const band = (range: WindowComparison['predicted']['a']): string =>
-    range === null ? '-' : `${range.fromSeconds.toFixed(1)}-${range.toSeconds.toFixed(1)} s`;
-  const [head = '', first = '', ...rest] = alignedWithNotes([
-    [name, 'A', 'B', 'change', ''],
-    ['stall', ...pairCells(stall), ''],
-    ...clients.map((pair) => [`  ${pair.client}`, ...pairCells(pair), '']),
-    ...phaseRows(phases),
-    ...(predicted.a === null && predicted.b === null
-      ? []
-      : [['predicted', band(predicted.a), band(predicted.b), '', '']]),
-  ]);
-  return [paint('dim', head), paint('bold', first), ...rest];
+function detailRow(name: string, pair: SecondsPair, note?: Text): Row {
+  return { isIndented: true, cells: [name, ...pairCells(pair), note] };
 }
 
-function phaseRows(phases: readonly PhaseChange[]): string[][] {
-  return phases.map(({ name, beforeSeconds, nowSeconds, differenceSeconds, governedBy }) => [
-    `  ${phaseLabel(name)}`,
-    ...pairCells({ a: beforeSeconds, b: nowSeconds, difference: name === 'open' ? null : differenceSeconds }),
-    governedBy ?? '',
-  ]);
+function phaseRow({ name, beforeSeconds, nowSeconds, differenceSeconds, governedBy }: PhaseChange): Row {
+  const difference = name === 'open' ? null : differenceSeconds;
+  return detailRow(phaseLabel(name), { a: beforeSeconds, b: nowSeconds, difference }, governedBy);
 }
 
-function pairCells({ a, b, difference, open }: SecondsPair): string[] {
-  const seconds = (value: number | null, isOpen = false): string =>
-    value === null ? '-' : `${isOpen ? '≥ ' : ''}${shortSeconds(value)}`;
-  return [seconds(a, open?.a), seconds(b, open?.b), difference === null ? '-' : signedSeconds(difference)];
+function pairCells({ a, b, difference, open }: SecondsPair): Text[] {
+  const seconds = (value: number | null, isOpen = false): Text =>
+    value === null ? dash : `${isOpen ? '≥ ' : ''}${shortSeconds(value)}`;
+  return [seconds(a, open?.a), seconds(b, open?.b), difference === null ? dash : signedSeconds(difference)];
 }
 
-/** Aligns columns like `aligned`, except that the last column is left-aligned text. */
-function alignedWithNotes(rows: readonly (readonly string[])[]): string[] {
-  const figures = aligned(rows.map((row) => [...row.slice(0, -1), '|']));
-  return figures.map((line, i) => `${line.slice(0, -1)}${printable(rows[i]?.at(-1) ?? '')}`.trimEnd());
+function dataAndLockTable({ a, b }: RunComparison): Content {
+  const row = (name: string, field: 'lost' | 'damaged' | 'lock'): Text[] => [
+    name,
+    ...[a, b].map((side) => String(side[field] ?? 'not checked')),
+  ];
+  const rows = [row('writes lost', 'lost'), row('writes damaged', 'damaged'), row('NFS lock', 'lock')];
+  return table('Data and locks', ['data and locks', ...sides], rows);
 }
 
-function dataAndLockLines({ a, b }: RunComparison): string[] {
-  const count = (value: number | null): string => (value === null ? 'not checked' : String(value));
-  return aligned([
-    ['data and locks', 'A', 'B'],
-    ['writes lost', count(a.lost), count(b.lost)],
-    ['writes damaged', count(a.damaged), count(b.damaged)],
-    ['NFS lock', a.lock ?? 'not checked', b.lock ?? 'not checked'],
-  ]);
+function warningGroup(warnings: readonly string[]): Content {
+  const lead = toned('unknown', 'warning: ');
+  return group(warnings.map((warning) => paragraph(toned('unknown', warning), { lead })));
 }
 
-function warningLines(warnings: readonly string[], width: number, paint: Paint): string[] {
-  return warnings.flatMap((warning) =>
-    hanging('warning: ', warning, width).map((line) => paint(verdictStyle.unknown, line)),
-  );
+function differenceText({ name, a, b }: Difference): string {
+  return `${name}: ${String(a ?? 'none')} -> ${String(b ?? 'none')}`;
 }
 
-function differenceLines(differences: readonly Difference[], width: number, lead = '  '): string[] {
-  return differences.flatMap(({ name, a, b }) =>
-    hanging(lead, `${name}: ${String(a ?? 'none')} -> ${String(b ?? 'none')}`, width),
-  );
-}
-
-function nightBlocks(comparison: NightComparison, width: number, paint: Paint): string[][] {
-  const { a, b, cells } = comparison;
-  const side = (name: string, { night, hostClass, provider }: NightComparison['a']): string[] =>
-    hanging(`${name}  `, `${night}, ${provider}, ${hostClass}`, width);
-  const lossText = (counts: CellCounts | null): string =>
-    counts === null ? '-' : String(counts.lost + counts.damaged || (counts.isLossKnown ? 0 : '?'));
-  const [head = '', ...rows] = aligned([
-    ['cell', 'A', 'B', 'change', '', 'A passed', 'B passed', 'A lost', 'B lost'],
-    ...cells.flatMap((cell) => [
-      [
-        cell.cell,
-        ...pairCells(cell.stall),
-        cell.share === null ? '' : signedPercent(cell.share),
-        ...[cell.a, cell.b].map(passCountText),
-        ...[cell.a, cell.b].map(lossText),
-      ],
-      ...cell.windows.map(({ name, stall }) => [`  ${name}`, ...pairCells(stall)]),
-    ]),
+function nightsDocument({ a, b, warnings, cells }: NightComparison): Content {
+  const about = ({ night, hostClass, provider }: NightComparison['a']): string =>
+    `${night}, ${provider}, ${hostClass}`;
+  const heads = ['A', 'B', 'change', '', 'A passed', 'B passed', 'A lost', 'B lost'];
+  const rows = cells.flatMap((cell) => [
+    [
+      cell.cell,
+      ...pairCells(cell.stall),
+      cell.share !== null && signedPercent(cell.share),
+      ...[cell.a, cell.b].map(passCountText),
+      ...[cell.a, cell.b].map(lossText),
+    ],
+    ...cell.windows.map(({ name, stall }) => detailRow(name, stall)),
   ]);
   return [
-    [...side('A', a), ...side('B', b)],
-    warningLines(comparison.warnings, width, paint),
-    [paint('dim', head), ...rows],
-    ...cells.map((cell) => cellLines(cell, width, paint)),
+    facts([
+      ['A', about(a)],
+      ['B', about(b)],
+    ]),
+    warningGroup(warnings),
+    table('Cells', ['cell', ...heads.map(numeric)], rows),
+    cells.map(cellGroup),
   ];
 }
 
@@ -171,26 +146,26 @@ function passCountText(side: CellCounts | null): string {
   return `${side.pass} of ${side.runs}`;
 }
 
+function lossText(side: CellCounts | null): Text {
+  return side === null ? dash : String(side.lost + side.damaged || (side.isLossKnown ? 0 : '?'));
+}
+
 /** The differences within a cell that both nights have measured. */
-function cellLines(cell: CellComparison, width: number, paint: Paint): string[] {
-  if (cell.a === null || cell.b === null || cell.a.runs === 0 || cell.b.runs === 0) return [];
+function cellGroup(cell: CellComparison): Content {
+  const { a, b, phases, mostChanged, settings, versions } = cell;
+  if (a === null || b === null || a.runs === 0 || b.runs === 0) return [];
   const errors = cell.errors.map((each) => `${each.error} ${each.a} -> ${each.b}`);
-  const [head = '', ...phases] = alignedWithNotes([
-    [cell.cell, 'A', 'B', 'change', ''],
-    ...phaseRows(cell.phases),
+  const where = cell.windows.length > 0 ? ' in the first window' : '';
+  const largest = mostChanged !== null && `; largest change${where}: ${phaseLabel(mostChanged)}`;
+  const columns = [{ head: strong(cell.cell) }, ...sides, numeric('change'), {}];
+  return group([
+    phases.length === 0 ? line(strong(cell.cell)) : table(cell.cell, columns, phases.map(phaseRow)),
+    indented([
+      paragraph([`medians of ${a.runs} and ${counted(b.runs, 'run')}`, largest]),
+      paragraph(errors.join(', '), { lead: 'errors: ' }),
+      settings.map((each) => paragraph(differenceText(each), { lead: 'setting ' })),
+      versions?.map((each) => paragraph(differenceText(each), { lead: 'version ' })) ??
+        line('versions differ, but the records with the details are missing'),
+    ]),
   ]);
-  const largest =
-    cell.mostChanged === null
-      ? ''
-      : `; largest change${cell.windows.length > 0 ? ' in the first window' : ''}: ${phaseLabel(cell.mostChanged)}`;
-  return [
-    paint('bold', head),
-    ...phases,
-    ...hanging('  ', `medians of ${cell.a.runs} and ${counted(cell.b.runs, 'run')}${largest}`, width),
-    ...(errors.length === 0 ? [] : hanging('  errors: ', errors.join(', '), width)),
-    ...differenceLines(cell.settings, width, '  setting '),
-    ...(cell.versions === null
-      ? ['  versions differ, but the records with the details are missing']
-      : differenceLines(cell.versions, width, '  version ')),
-  ];
 }

@@ -1,12 +1,12 @@
 import type { NightReport } from '../../lab/results/nights/night-report.ts';
 import { nightView, whyNotMeasured, type CellView, type RunView } from './view.ts';
-import { csvOf, summaryColumns, type Column } from '../shared/csv.ts';
+import { csvOf, summaryColumns, type CsvColumn } from '../shared/csv.ts';
 import { namedValues } from '../../lab/util/text/counted.ts';
 
 type Row = CellView & { run: RunView | null; night: NightReport['night'] };
 
 /** Columns with their values. Describe a new column in docs/files.md too. */
-const columns: readonly Column<Row>[] = [
+const columns: readonly CsvColumn<Row>[] = [
   ['night', ({ night }) => night.id],
   ['cell', ({ cell }) => cell.key],
   ['stack', ({ cell }) => cell.stack],
@@ -21,7 +21,7 @@ const columns: readonly Column<Row>[] = [
   ['started_at', ({ run }) => run?.summary?.startedAt ?? null],
   ['duration_seconds', ({ run }) => (run?.summary ? run.summary.durationMs / 1000 : null)],
   ['verdict', ({ run }) => (run === null ? null : run.verdict)],
-  ...summaryColumns.map(([name, value]): Column<Row> => [
+  ...summaryColumns.map(([name, value]): CsvColumn<Row> => [
     name,
     ({ run }) => (run?.summary ? value(run.summary) : null),
   ]),

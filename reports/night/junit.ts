@@ -69,7 +69,8 @@ function problemOf(cell: CellView): Problem | undefined {
   const { verdict } = cell.judged;
   if (verdict === 'regressed') {
     const { kind: type = 'regressed', message = 'worse than before' } = cell.findings[0] ?? {};
-    return { kind: 'failure', type, message, text: [stallChange(cell), ...detailsOf(cell)].join('\n') };
+    const details = detailsOf(cell).map((each) => `${each.label}: ${each.message}`);
+    return { kind: 'failure', type, message, text: [stallChange(cell), ...details].join('\n') };
   }
   if (verdict === 'not-run' && cell.runs.length === 0)
     return { kind: 'skipped', text: cell.leftOut.map(({ why }) => why).join('; ') || 'not run' };

@@ -5,6 +5,7 @@ import type { Verdict } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { distributionOf } from '../../lab/util/statistics.ts';
+import type { Badge } from '../document/model.ts';
 import { shownVerdict } from '../run/verdict.ts';
 import { signedPercent, signedSeconds } from '../shared/figures.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
@@ -15,20 +16,6 @@ export type RunView = ReturnType<typeof runView>;
 
 /** The report data for a cell, i.e. one scenario on one stack. */
 export type CellView = ReturnType<typeof cellView>;
-
-/**
- * A gap in the results of a night: a run that was planned but not measured, or whose record cannot be used.
- */
-export interface Gap {
-  kind: 'infrastructure failure' | 'skipped' | 'no usable record';
-  /** A cell, or the id of the record. */
-  name: string;
-  /** The affected runs, e.g. `run 2` or `3 runs`; empty for an unusable record. */
-  runs: string;
-  why: string;
-  /** `skipped: heartbeat-sarge/hard-halt, 2 runs: no time left`. */
-  text: string;
-}
 
 /** The data of a night, prepared for all report formats. */
 export type NightView = ReturnType<typeof nightView>;
@@ -80,20 +67,19 @@ function isAboutGap({ kind, runs }: NightFinding, { measured }: { measured: RunV
   return kind === 'not-run' || (kind === 'infrastructure' && !concernsMeasuredRun);
 }
 
-function gapsOf(cells: readonly CellView[], { unreadable: unusableRecords }: NightReport): Gap[] {
+/** Names the runs that were planned but not measured, or whose records cannot be used. */
+function gapsOf(cells: readonly CellView[], { unreadable }: NightReport): string[] {
   return [
-    ...cells.flatMap(({ cell, infrastructure: runs }) =>
-      runs.map((run) => gap('infrastructure failure', cell.key, runName(run), whyNotMeasured(run.summary))),
+    ...cells.flatMap(({ cell, infrastructure }) =>
+      infrastructure.map(
+        (run) => `infrastructure failure: ${cell.key}, ${runName(run)}: ${whyNotMeasured(run.summary)}`,
+      ),
     ),
     ...cells.flatMap(({ cell, leftOut }) =>
-      leftOut.map(({ repeats, why }) => gap('skipped', cell.key, counted(repeats, 'run'), why)),
+      leftOut.map(({ repeats, why }) => `skipped: ${cell.key}, ${counted(repeats, 'run')}: ${why}`),
     ),
-    ...unusableRecords.map(({ run, problem }) => gap('no usable record', run, '', problem)),
+    ...unreadable.map(({ run, problem }) => `no usable record: ${run}: ${problem}`),
   ];
-}
-
-function gap(kind: Gap['kind'], name: string, runs: string, why: string): Gap {
-  return { kind, name, runs, why, text: `${kind}: ${name}${runs === '' ? '' : `, ${runs}`}: ${why}` };
 }
 
 function cellView(cell: NightCell, id: string, report: NightReport) {
@@ -156,17 +142,14 @@ function relativeOnly(address: string | undefined): string | null {
   return /^(?:[a-z][a-z0-9+.-]*:|[/\\]|[\s\p{Cc}])/iu.test(address) ? null : address;
 }
 
-/** A verdict as a word, and as a symbol that can be read without colour. */
-type VerdictWord = Record<'word' | 'sign', string>;
-
-export const verdictWords: Readonly<Record<(CellJudgement | Judgement)['verdict'], VerdictWord>> = {
-  regressed: { word: 'regressed', sign: '✕' },
-  improved: { word: 'improved', sign: '▼' },
-  unchanged: { word: 'unchanged', sign: '=' },
-  'first-night': { word: 'first night', sign: '◇' },
-  'not-run': { word: 'not run', sign: '○' },
-  unknown: { word: 'unknown', sign: '?' },
-  incomplete: { word: 'incomplete', sign: '?' },
+export const verdictWords: Readonly<Record<(CellJudgement | Judgement)['verdict'], Badge>> = {
+  regressed: { kind: 'badge', word: 'regressed', sign: '✕', tone: 'fail' },
+  improved: { kind: 'badge', word: 'improved', sign: '▼', tone: 'pass' },
+  unchanged: { kind: 'badge', word: 'unchanged', sign: '=', tone: 'pass' },
+  'first-night': { kind: 'badge', word: 'first night', sign: '◇', tone: 'new' },
+  'not-run': { kind: 'badge', word: 'not run', sign: '○', tone: 'unknown' },
+  unknown: { kind: 'badge', word: 'unknown', sign: '?', tone: 'unknown' },
+  incomplete: { kind: 'badge', word: 'incomplete', sign: '?', tone: 'unknown' },
 };
 
 export const findingWords: Readonly<Record<NightFinding['kind'], string>> = {
@@ -195,30 +178,38 @@ export function runName({ attempt }: RunView): string {
 }
 
 /** `median stall 77.2 s, was 61.2 s (+16.0 s, +26 %)`. */
-export function stallChange({ medianSeconds, beforeSeconds, judged }: CellView): string {
-  if (medianSeconds === null) return 'no stall measured';
-  const stall = `median stall ${shortSeconds(medianSeconds)}`;
-  if (beforeSeconds === null) return `${stall}, no earlier runs to compare with`;
-  const { shift } = judged;
+export function stallChange(cell: CellView): string {
+  if (cell.medianSeconds === null) return 'no stall measured';
+  return `median stall ${shortSeconds(cell.medianSeconds)}, ${stallBefore(cell)}`;
+}
+
+/** `was 61.2 s (+16.0 s, +26 %)`. */
+export function stallBefore({ beforeSeconds, judged: { shift } }: CellView): string {
+  if (beforeSeconds === null) return 'no earlier runs to compare with';
   const change = shift === null ? '' : ` (${signedSeconds(shift.seconds)}, ${signedPercent(shift.share)})`;
-  return `${stall}, was ${shortSeconds(beforeSeconds)}${change}`;
+  return `was ${shortSeconds(beforeSeconds)}${change}`;
+}
+
+export interface Detail extends Partial<Pick<NightFinding, 'weight' | 'runs'>> {
+  label: string;
+  message: string;
 }
 
 /**
  * Explains a cell's verdict: its findings, the phase that changed most, and changed settings or versions
  * (`suspects`).
  */
-export function detailsOf({ findings, judged: { phase, suspects } }: CellView): string[] {
+export function detailsOf({ findings, judged: { phase, suspects } }: CellView): Detail[] {
   return [
-    ...findings.map(({ kind, message }) => `${findingWords[kind]}: ${message}`),
-    ...(phase === null ? [] : [phaseChange(phase)]),
-    ...suspects.map((suspect) => `changed: ${suspect}`),
+    ...findings.map((finding) => ({ ...finding, label: findingWords[finding.kind] })),
+    ...(phase === null ? [] : [{ label: 'largest change', message: phaseChange(phase) }]),
+    ...suspects.map((message) => ({ label: 'changed', message })),
   ];
 }
 
-/** `largest change: detect failure, 10.2 s -> 27.1 s (deadtime=30)`. */
+/** `detect failure, 10.2 s -> 27.1 s (deadtime=30)`. */
 function phaseChange(phase: NonNullable<CellJudgement['phase']>): string {
   const { name, beforeSeconds, nowSeconds, governedBy } = phase;
   const setting = governedBy === null ? '' : ` (${governedBy})`;
-  return `largest change: ${phaseLabel(name)}, ${shortSeconds(beforeSeconds)} -> ${shortSeconds(nowSeconds)}${setting}`;
+  return `${phaseLabel(name)}, ${shortSeconds(beforeSeconds)} -> ${shortSeconds(nowSeconds)}${setting}`;
 }

@@ -5,9 +5,7 @@ import type { OutageInspection, Topic } from '../../lab/results/cluster/inspecti
 import type { RunRecord } from '../../lab/results/record.ts';
 import { listed } from '../../lab/util/text/counted.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
-import { printable } from '../../lab/util/text/printable.ts';
 import { moment } from '../shared/figures.ts';
-import { hanging, type Screen } from '../shared/terminal-text.ts';
 import { mainOutage } from '../../lab/explain/main-outage.ts';
 
 /**
@@ -17,7 +15,13 @@ export interface InspectionView {
   title: string;
   /** True for the one that the terminal report shows. */
   isMain: boolean;
-  rows: { machine: string; what: string; text: string }[];
+  rows: InspectionRow[];
+}
+
+export interface InspectionRow {
+  machine: string;
+  what: string;
+  text: string;
 }
 
 /**
@@ -61,6 +65,9 @@ const listedTopics: readonly Topic[] = [
 const maxListed = 8;
 
 const notKnown = 'not known';
+
+export const isNotKnown = ({ what }: InspectionRow): boolean => what === notKnown;
+export const isEdit = ({ what }: InspectionRow): boolean => what === labels.edit[0];
 
 const topicNames: Record<Topic, string> = {
   address: 'addresses',
@@ -109,7 +116,7 @@ function mainInspectionOf(record: RunRecord): OutageInspection | undefined {
   return first ?? (record.verdict === 'pass' ? undefined : record.inspections?.outages[0]);
 }
 
-function rowsOf(differences: readonly Difference[]): InspectionView['rows'] {
+function rowsOf(differences: readonly Difference[]): InspectionRow[] {
   return Object.entries(labels).flatMap(([topic, [added, missing]]) => {
     const ofTopic = differences.filter((each) => each.topic === topic && !isToldBetter(each, differences));
     return [...groupBy(ofTopic, ({ machine, change }) => `${machine} ${change}`).values()].flatMap((same) => {
@@ -132,8 +139,8 @@ function isToldBetter({ machine, topic, line }: Difference, all: readonly Differ
 }
 
 /** Names what could not be compared, so that it is not taken for unchanged. */
-function notKnownRows(now: OutageInspection, record: RunRecord): InspectionView['rows'] {
-  const rowOf = (text: string, machine = 'cluster'): InspectionView['rows'][number] => ({
+function notKnownRows(now: OutageInspection, record: RunRecord): InspectionRow[] {
+  const rowOf = (text: string, machine = 'cluster'): InspectionRow => ({
     machine,
     what: notKnown,
     text,
@@ -151,33 +158,4 @@ function subjectOf({ machine, topics, isOfHealthy }: NotKnown): string {
   const whole = machine === undefined ? "Pacemaker's view" : 'its state';
   const subject = topics?.map((topic) => topicNames[topic]).join(', ') ?? whole;
   return isOfHealthy ? `${subject} before the fault` : subject;
-}
-
-/**
- * Renders the differences. With `maxRows`, each difference is cut to one line, or two for a file, and the rest is left to
- * `lab explain`. A reason is never cut.
- */
-export function differenceLines(
-  { title, rows }: InspectionView,
-  { width, paint }: Screen,
-  maxRows = Infinity,
-): string[] {
-  if (rows.length === 0)
-    return [paint('bold', title), '  Nothing that lab inspects, apart from what a takeover changes.'];
-  const shown = rows.length > maxRows ? rows.slice(0, maxRows - 1) : rows;
-  const machineWidth = Math.max(...shown.map(({ machine }) => machine.length));
-  const lines = shown.flatMap(({ machine, what, text }) => {
-    const lead = `  ${printable(machine).padEnd(machineWidth)}  `;
-    const all = hanging(lead, `${what}: ${text}`, width - 2);
-    const maxLines = what === labels.edit[0] ? 2 : 1;
-    if (maxRows === Infinity || what === notKnown || all.length <= maxLines) return all;
-    return [...all.slice(0, maxLines - 1), `${all[maxLines - 1]} …`];
-  });
-  return [paint('bold', title), ...lines, ...moreLines(rows.slice(shown.length))];
-}
-
-function moreLines(hidden: InspectionView['rows']): string[] {
-  if (hidden.length === 0) return [];
-  const isIncomplete = hidden.some(({ what }) => what === notKnown);
-  return [`  lab explain has ${hidden.length} more${isIncomplete ? ', including what is not known' : ''}`];
 }

@@ -5,7 +5,9 @@ import { happeningsOf } from '../../lab/explain/story/happenings.ts';
 import type { StoryLine } from '../../lab/explain/story/story-line.ts';
 import type { Script, Statement } from '../../lab/results/cluster/twin-facts.ts';
 import { withoutTokens } from '../../lab/util/text/secrets.ts';
-import { packed, wrap } from '../shared/terminal-text.ts';
+import { listing } from '../document/blocks.ts';
+import type { Listing } from '../document/model.ts';
+import { heightOf } from '../document/terminal.ts';
 import { mainOutage } from '../../lab/explain/main-outage.ts';
 
 /**
@@ -13,7 +15,7 @@ import { mainOutage } from '../../lab/explain/main-outage.ts';
  * timeline or in a phase. `lab` cannot see inside a running script, so it shows the code without blaming a
  * particular line.
  */
-export function excerptLines(record: RunRecord, scripts: Script[], height: number, width: number): string[] {
+export function excerptsOf(record: RunRecord, scripts: Script[], height: number, width: number): Listing[] {
   const { story = happeningsOf(runOf(record)), startMs = Infinity, windows } = mainOutage(record) ?? {};
   const phases = (windows ?? record.windows).flatMap((window) => window.phases);
   const resources = story.flatMap(({ resource }) => resource ?? []);
@@ -34,12 +36,16 @@ export function excerptLines(record: RunRecord, scripts: Script[], height: numbe
   const mentioned = [...new Set(names)].flatMap(scriptsNamed);
   const called = [...new Set(mentioned.flat().flatMap(namesIn))].flatMap(scriptsNamed);
   const excerpts = [...new Set([...mentioned, ...called]), ...definitions.map((each) => [each])];
-  return excerpts.reduce<string[]>((lines, code, n) => {
-    const left = height - lines.length;
+  const listings: Listing[] = [];
+  let left = height;
+  for (const [n, code] of excerpts.entries()) {
     // Reserve two output lines for the next excerpt, if there is room.
     const reserved = n < excerpts.length - 1 && left > 5 ? 2 : 0;
-    return [...lines, ...renderExcerpt(code, story, left - reserved, width)];
-  }, []);
+    const excerpt = excerptOf(code, story, left - reserved, width);
+    if (excerpt !== undefined) listings.push(excerpt);
+    left -= heightOf(excerpt, width);
+  }
+  return listings;
 }
 
 function definitionOf({ twin }: RunRecord, resource: string): Statement | undefined {
@@ -52,11 +58,16 @@ const namesIn = ({ text }: { text: string }): string[] =>
   (text.match(/(?<=[/:])[\w.-]+(?![\w./-])/g) ?? []).map((name) => basename(name, '.service'));
 
 /**
- * Renders as much of a script as fits, centred on the first line that is cited in the story or that resembles
- * a quoted message. If there is no such line, shows the start of the script, or nothing if less than half of
+ * Returns as much of a script as fits, centred on the first line that is cited in the story or that resembles
+ * a quoted message. If there is no such line, returns the start of the script, or nothing if less than half of
  * it fits.
  */
-function renderExcerpt(code: Script, story: readonly StoryLine[], height: number, width: number): string[] {
+function excerptOf(
+  code: Script,
+  story: readonly StoryLine[],
+  height: number,
+  width: number,
+): Listing | undefined {
   const citations = story.map(({ setting }) => setting).join();
   // Search the code for the first and last 15 characters of each logged message, because the middle is often
   // a variable.
@@ -74,9 +85,8 @@ function renderExcerpt(code: Script, story: readonly StoryLine[], height: number
       .slice(from, from + length)
       .map(({ text, line }) => `${line}│ ${withoutTokens(text)}`);
     const title = `${code[0]?.file ?? ''}${length < code.length ? ' (part)' : ''}`;
-    const parts = [title, ...numbered].flatMap((each) => wrap(each, width - 4));
-    const lines = packed(parts, width - 4);
-    if (lines.length <= height) return lines.map((line, n) => (n === 0 ? '  ' : '    ') + line);
+    const excerpt = listing('excerpt', [title, ...numbered]);
+    if (heightOf(excerpt, width) <= height) return excerpt;
   }
-  return [];
+  return undefined;
 }

@@ -17,7 +17,7 @@ import { exactSeconds, moment, capitalised } from '../shared/figures.ts';
 import { unavoidableStallSentence, checksNotPassed, shownVerdict, verdictSentence } from './verdict.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { measurementCaveats } from './measurement.ts';
-import { testedOnSentence, gainInWords } from './advice-lines.ts';
+import { testedOnSentence, gainInWords } from './advice-words.ts';
 import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
 import { splitBrainAdvice } from '../../lab/advice/split-brain.ts';
 import type { Saving } from '../../lab/advice/saving.ts';
@@ -25,7 +25,7 @@ import type { Advice } from '../../lab/results/advice.ts';
 import { ineffectiveSettings, type IneffectiveSetting } from '../../lab/advice/ineffective-settings.ts';
 
 /**
- * A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it
+ * A run in sentences, for `lab explain --json`. It contains unescaped text from guests, so escape it
  * before showing it.
  */
 export interface Explanation extends Pick<RunRecord, 'startedAt' | 'stack' | 'scenario' | 'verdict'> {
@@ -97,14 +97,7 @@ export function explain(record: RunRecord): Explanation {
     verdict: shownVerdict(record),
     heading: headingOf(record),
     summary: verdictSentence(record),
-    conditions: [
-      ...cautionsOf(record),
-      ...hardwareOf(record),
-      ...checksNotPassed(record).map(
-        ({ name, verdict, message, isInSummary }) =>
-          `Check ${name}: ${verdict}${isInSummary ? '' : `, ${message}`}.`,
-      ),
-    ],
+    conditions: conditionsOf(record),
     throughout: throughoutSentences(record),
     outages: storiesOf(record),
     inspections: inspectionViewsOf(record),
@@ -119,7 +112,18 @@ export function explain(record: RunRecord): Explanation {
   };
 }
 
-function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
+export function conditionsOf(record: RunRecord): string[] {
+  return [
+    ...cautionsOf(record),
+    ...hardwareOf(record),
+    ...checksNotPassed(record).map(
+      ({ name, verdict, message, isInSummary }) =>
+        `Check ${name}: ${verdict}${isInSummary ? '' : `, ${message}`}.`,
+    ),
+  ];
+}
+
+export function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
   const stall = window.stalls.find(({ client }) => client === window.worst);
   const outage = outagesOf(record).find(({ windows, isClean }) => !isClean && windows.includes(window));
   return {

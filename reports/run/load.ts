@@ -2,7 +2,6 @@ import { isInCall, throughputOf, type Application } from '../../lab/results/clie
 import type { RunRecord } from '../../lab/results/record.ts';
 import { count } from '../../lab/util/text/counted.ts';
 import { listed } from '../shared/figures.ts';
-import { aligned, wrap, type Screen } from '../shared/terminal-text.ts';
 
 /** The throughput of the load on all clients together, in one period of a run. */
 interface Throughput {
@@ -53,18 +52,6 @@ export function midWriteSentence(record: RunRecord): string {
   const clients = loads.filter((load) => isInCall(load, faultMs)).map(({ client }) => client);
   if (clients.length === 0) return 'The load was not writing when the first fault was injected.';
   return `The load was writing on ${listed(clients)} when the first fault was injected.`;
-}
-
-/** Renders the load for a terminal. */
-export function loadLines(record: RunRecord, { paint, width }: Screen): string[] {
-  const throughputs = throughputsOf(record);
-  const [head = '', row = ''] = aligned([
-    ['load', ...throughputs.map(({ heading }) => heading)],
-    ['total KiB/s', ...throughputs.map(({ kibPerSecond }) => count(kibPerSecond))],
-  ]);
-  const table = throughputs.length === 0 ? [] : [paint('dim', head), row];
-  const sentence = midWriteSentence(record);
-  return sentence === '' ? table : [...table, ...wrap(sentence, width)];
 }
 
 /** Describes the load for a summary that has no tables. */

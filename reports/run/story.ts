@@ -8,9 +8,7 @@ import { happeningsOf } from '../../lab/explain/story/happenings.ts';
 import { withNeededSteps } from '../../lab/explain/story/outage-story.ts';
 import { isTrouble, topicOf, type StoryLine } from '../../lab/explain/story/story-line.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
-import { printable } from '../../lab/util/text/printable.ts';
 import { moment } from '../shared/figures.ts';
-import { hanging, type Screen } from '../shared/terminal-text.ts';
 import { lengthOf } from './stall-sentences.ts';
 import { seesOnlyClients } from './measurement.ts';
 import { failedStallCheck, mainOutage } from '../../lab/explain/main-outage.ts';
@@ -78,6 +76,9 @@ export function storiesOf(record: RunRecord): Story[] {
   });
 }
 
+export const mainStory = (record: RunRecord): Story | undefined =>
+  storiesOf(record).find(({ isMain }) => isMain);
+
 /** Returns the rows of an outage, and marks the moment from which the cluster had lab's help. */
 function withRepairRow(outage: Outage, record: RunRecord): StoryRow[] {
   const rows = rowsOf(outage.story, outage.startMs);
@@ -132,119 +133,4 @@ export function rowsOf(story: readonly StoryLine[], zeroMs: number): StoryRow[] 
       ...(isNeeded && { isNeeded }),
     };
   });
-}
-
-/** If less room than this is left beside an event, its note moves to the next line. */
-const minNoteWidth = 40;
-
-/** Renders rows with their times, notes and quotes. @param wraps if false, each quote is cut to one line */
-export function timelineLines(rows: readonly StoryRow[], { width, paint }: Screen, wraps = true): string[] {
-  const noted = rows.filter(({ note }) => note !== '');
-  const eventWidth = Math.max(
-    0,
-    ...noted.map(({ event }) => printable(event).length).filter((each) => each < width / 2),
-  );
-  const dim = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
-  const indent = ' '.repeat(13);
-  return rows.flatMap(({ at, event, note, quotes = [], category }) => {
-    const time = `${`${(Math.abs(at) < 0.05 ? 0 : at).toFixed(1)} s`.padStart(9)}  `;
-    const lead = `${time}${printable(event).padEnd(eventWidth)}   `;
-    const [command] = category === 'trigger' ? quotes.map(printable) : [];
-    if (command !== undefined && lead.length + command.length <= width) return lead + paint('dim', command);
-    const quoteLines = quotes.flatMap((quote) => {
-      const line = indent + printable(quote);
-      if (wraps) return hanging(indent, quote, width);
-      // Shorten a long log line in the middle, because its end often gives the reason. Shorten a command at
-      // its end.
-      const tail = command === undefined ? line.slice(-width / 4) : '';
-      return line.length > width ? `${line.slice(0, width - tail.length - 1)}…${tail}` : line;
-    });
-    if (note === '' || lead.length + Math.min(note.length, minNoteWidth) > width)
-      return [
-        ...hanging(time, event, width),
-        ...(note === '' ? [] : dim(hanging(indent, note, width))),
-        ...dim(quoteLines),
-      ];
-    const [first = '', ...rest] = hanging(lead, note, width);
-    return [lead + paint('dim', first.slice(lead.length)), ...dim(rest), ...dim(quoteLines)];
-  });
-}
-
-/**
- * One way to shorten a story. The last row, rows with quotes and needed rows are kept whatever their
- * category.
- */
-interface DetailLevel {
-  omits: StoryRow['category'][];
-  keepsRowsWithNotes?: boolean;
-  maxQuotes?: number;
-  wraps?: boolean;
-}
-
-const essentials: DetailLevel = { omits: ['detail', 'step'], keepsRowsWithNotes: true, wraps: true };
-/** From the most detailed to the least. The first level whose lines fit is used. */
-const detailLevels: DetailLevel[] = [
-  { omits: [], wraps: true },
-  { omits: ['detail'], wraps: true },
-  essentials,
-  { omits: ['detail'] },
-  { omits: ['detail', 'step'], keepsRowsWithNotes: true },
-  { omits: ['detail', 'step'], keepsRowsWithNotes: true, maxQuotes: 1 },
-  { omits: ['detail', 'step', 'repair'], maxQuotes: 1 },
-];
-
-function linesAt(rows: StoryRow[], level: DetailLevel, screen: Screen): string[] {
-  const { omits, keepsRowsWithNotes = false, maxQuotes = 2, wraps = false } = level;
-  const kept = rows
-    .map((row) => ({ ...row, quotes: row.quotes?.slice(0, maxQuotes) ?? [] }))
-    .filter(
-      ({ quotes, category, note, isNeeded }, n) =>
-        n === rows.length - 1 ||
-        isNeeded === true ||
-        quotes.length > 0 ||
-        !omits.includes(category) ||
-        (note !== '' && keepsRowsWithNotes),
-    );
-  return timelineLines(kept, screen, wraps);
-}
-
-/**
- * Returns how many lines a story needs if routine events of a takeover (`step`) and minor events (`detail`)
- * are omitted.
- */
-export const essentialHeight = ({ rows }: Story, screen: Screen): number =>
-  1 + linesAt(rows, essentials, screen).length;
-
-/**
- * The rest of a report may not push a story below this length, because its last rows often explain the harm.
- */
-const minStoryLines = 12;
-
-/**
- * Fits a story into about `maxLines` lines by dropping minor rows. If it is still too long, refers to
- * `lab explain`.
- */
-export function renderStory({ title, rows }: Story, maxLines: number, screen: Screen): string[] {
-  const versions = detailLevels.map((level) => linesAt(rows, level, screen));
-  const shortest = versions.at(-1) ?? [];
-  const room = Math.max(maxLines - 1, Math.min(minStoryLines, shortest.length));
-  const lines = versions.find(({ length }) => length <= room) ?? truncated(shortest, rows, room, screen);
-  return [screen.paint('bold', printable(title)), ...lines];
-}
-
-/** The indentation of the lines that continue a wrapped event. */
-const eventIndent = ' '.repeat(11);
-
-/**
- * Cuts the lines of a story to `room` lines. If that drops the last command, appends it, because it may be
- * what ended the outage.
- */
-function truncated(lines: string[], rows: readonly StoryRow[], room: number, screen: Screen): string[] {
-  const command = rows.findLast(({ category, quotes = [] }) => category === 'trigger' && quotes.length > 0);
-  const commandLines = timelineLines(command ? [command] : [], screen, false);
-  const isCommandKept = lines.lastIndexOf(commandLines.at(-1) ?? '') < room - 1;
-  const appended = isCommandKept ? [] : commandLines;
-  const continuesEvent = (line: string): boolean => line.search(/\S/) === eventIndent.length;
-  const cutAt = lines.findLastIndex((line, n) => n < room - appended.length && !continuesEvent(line));
-  return [...lines.slice(0, cutAt), `${eventIndent}lab explain has the rest`, ...appended];
 }

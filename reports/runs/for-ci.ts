@@ -1,8 +1,8 @@
 import { recoveryPointOf, recoveryTimeOf, type Attainment } from '../../lab/results/clients/objectives.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { summaryOf } from '../../lab/results/summarise.ts';
-import { csvOf, summaryColumns, type Column } from '../shared/csv.ts';
-import { reasonsOf, runsSentence, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
+import { csvOf, summaryColumns, type CsvColumn } from '../shared/csv.ts';
+import { reasonsOf, runsSentence, stallText, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import {
   incompleteSuite,
@@ -12,13 +12,11 @@ import {
   type TestCase,
 } from '../shared/junit.ts';
 import { shownVerdict, verdictSentence } from '../run/verdict.ts';
-import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { sum } from '../../lab/results/figures.ts';
-import { verdictSigns } from '../shared/figures.ts';
 import { namedValues } from '../../lab/util/text/counted.ts';
 
 /** The CSV columns. They have the same names as in the CSV that `lab nightly` writes. */
-const columns: readonly Column<RunSummary>[] = [
+const columns: readonly CsvColumn<RunSummary>[] = [
   ['run', ({ id }) => id],
   ['stack', ({ stack }) => stack],
   ['edition', ({ edition }) => edition],
@@ -35,7 +33,7 @@ const columns: readonly Column<RunSummary>[] = [
 ];
 
 /** They are empty for a run in a lab. */
-const drillColumns: readonly Column<{ time?: Attainment; point?: Attainment }>[] = [
+const drillColumns: readonly CsvColumn<{ time?: Attainment; point?: Attainment }>[] = [
   ['recovery_time_seconds', ({ time }) => time?.figure?.seconds ?? null],
   ['rto_seconds', ({ time }) => time?.objectiveSeconds ?? null],
   ['recovery_point_seconds', ({ point }) => point?.figure?.seconds ?? null],
@@ -92,34 +90,4 @@ function problemOf(record: ListedRun['record']): Problem | undefined {
   const message = reasons[0] ?? 'no check was run';
   const kind = verdict === 'fail' ? 'failure' : 'error';
   return { kind, type, message, text: reasons.join('\n') || message };
-}
-
-/** Limits the table, because GitHub accepts at most 1 MiB for a job summary. */
-const maxRuns = 500;
-
-/** Renders runs as the summary of a CI job, in GitHub's Markdown. */
-export function renderRunsMarkdown(runs: readonly ListedRun[], missing = 0): string {
-  const verdict = worstVerdict(runs, missing);
-  const rows = runs
-    .slice(0, maxRuns)
-    .map(({ record }) => [
-      escapeMarkdown(record.scenario),
-      escapeMarkdown(record.stack),
-      `${verdictSigns[shownVerdict(record)]} ${shownVerdict(record)}`,
-      escapeMarkdown(stallText(record)),
-      escapeMarkdown(record.id),
-    ]);
-  const head = ['Scenario', 'Stack', 'Verdict', 'Longest stall', 'Run'];
-  const notPassed = runs.filter(({ record }) => shownVerdict(record) !== 'pass').slice(0, maxRuns);
-  const reasons = notPassed.flatMap(({ record }) => [
-    `- **${escapeMarkdown(`${record.scenario} on ${record.stack}`)}**`,
-    ...reasonsOf(record).map((reason) => `  - ${escapeMarkdown(reason)}`),
-  ]);
-  const parts = [
-    `## ${verdictSigns[verdict]} ${verdict}: ${escapeMarkdown(runsSentence(runs, missing))}`,
-    [head, head.map(() => '---'), ...rows].map(tableLine).join('\n'),
-    ...(runs.length > maxRuns ? [`and ${runs.length - maxRuns} more runs`] : []),
-    ...(reasons.length === 0 ? [] : [`### Not passed\n\n${reasons.join('\n')}`]),
-  ];
-  return `${parts.join('\n\n')}\n`;
 }

@@ -4,7 +4,7 @@ import { roundSeconds } from '../shared/figures.ts';
 import { h, type Html } from '../shared/html.ts';
 
 /** A bar of a chart. */
-export interface Column extends Attainment {
+interface DrillBar extends Attainment {
   /** The number of its row in the table. */
   number: number;
   date: string;
@@ -43,7 +43,7 @@ function levelsUpTo(highest: number): number[] {
 }
 
 /** Renders a bar for each drill, and a line at the objective that it had. The table has the same figures. */
-export function barChart(columns: readonly Column[], figureName: string, objectiveName: string): Html {
+export function barChart(columns: readonly DrillBar[], figureName: string, objectiveName: string): Html {
   const values = columns.flatMap(({ figure, objectiveSeconds }) => [
     figure?.seconds ?? 0,
     objectiveSeconds ?? 0,
@@ -78,7 +78,7 @@ export function barChart(columns: readonly Column[], figureName: string, objecti
 <figcaption><span class="swatch measured"></span>${figureName}<span class="swatch missed"></span>too high<span class="swatch line"></span>${objectiveName} of that drill</figcaption></figure>`;
 }
 
-function valueOf({ figure }: Column): string {
+function valueOf({ figure }: DrillBar): string {
   if (figure === undefined) return '?';
   return `${figure.isLowerBound ? '≥ ' : ''}${figure.seconds === 0 ? '0 s' : shortSeconds(figure.seconds)}`;
 }

@@ -1,9 +1,11 @@
-import type { Attainment } from '../../lab/results/clients/objectives.ts';
 import { counted } from '../../lab/util/text/counted.ts';
+import { figure, head, list, note, paragraph, section } from '../document/blocks.ts';
+import type { Content, Text } from '../document/model.ts';
+import { pageText } from '../document/page.ts';
+import { numeric, tableOf, type ColumnOf } from '../document/table.ts';
+import { code, fileLink, soft, strong, toned, verdictBadge } from '../document/text.ts';
 import { attainedInWords, objectiveInWords } from '../run/objectives.ts';
-import { listed } from '../shared/figures.ts';
-import { h, type Content, type Html } from '../shared/html.ts';
-import { nonBreaking, relativeUrl, renderPage, table, verdictBadge, wallTime } from '../shared/page.ts';
+import { listed, wallTime } from '../shared/figures.ts';
 import { barChart, chartStyle } from './chart.ts';
 import type { Drill } from './drill.ts';
 
@@ -32,17 +34,21 @@ export function renderSeriesHtml(all: readonly Drill[], unreadable: readonly str
   const title = `Drills of ${listed(latest.targets)}`;
   const hasData = drills.some(({ point }) => (point.figure ?? point.objectiveSeconds) !== undefined);
   const gaps = `This page may lack drills, because lab cannot read ${listed(unreadable)}.`;
-  const body = h`<header class="top"><p class="what"><b>${title}</b></p>
-<h1>${tallySentence(drills)}</h1>
-<p class="also">${nonBreaking(latestSentence(latest))}</p>
-${unreadable.length > 0 && h`<ul class="cautions"><li>${gaps}</li></ul>`}</header>
-<main>
-${chartSection(drills, 'time')}
-${hasData && chartSection(drills, 'point')}
-<section aria-labelledby="drills" class="series"><h2 id="drills">All drills</h2>${drillTable(drills, hasData)}</section>
-</main>
-<footer class="note"><p>${seriesFooter}, up to ${latest.id}. Each drill is judged by the objectives that it was given.</p></footer>`;
-  return renderPage(title, body, { ownStyle: seriesStyle });
+  const content = [
+    head({
+      subject: strong(title),
+      headline: tallySentence(drills),
+      content: [
+        paragraph(latestSentence(latest), { look: 'also' }),
+        unreadable.length > 0 && list([gaps], { look: 'cautions' }),
+      ],
+    }),
+    chartSection(drills, 'time'),
+    hasData && chartSection(drills, 'point'),
+    section('All drills', drillTable(drills, hasData), { id: 'drills', look: 'series' }),
+  ];
+  const footer = `${seriesFooter}, up to ${latest.id}. Each drill is judged by the objectives that it was given.`;
+  return pageText(content, { title, footer, style: seriesStyle });
 }
 
 const dateOf = ({ startedAt }: Drill): string => startedAt.slice(0, 10);
@@ -84,7 +90,7 @@ function isBad(drill: Drill, which: keyof typeof charts): boolean {
   return isMet === false || (which === 'point' && objectiveSeconds === undefined && drill.lostWrites > 0);
 }
 
-function chartSection(drills: readonly Drill[], which: keyof typeof charts): Html {
+function chartSection(drills: readonly Drill[], which: keyof typeof charts): Content {
   const { title, objective, meaning } = charts[which];
   const columns = drills.map((drill, n) => ({
     ...drill[which],
@@ -92,36 +98,40 @@ function chartSection(drills: readonly Drill[], which: keyof typeof charts): Htm
     date: dateOf(drill),
     isBad: isBad(drill, which),
   }));
-  return h`<section aria-labelledby="${which}" class="figure"><h2 id="${which}">${title}</h2><p class="note">${meaning}</p>
-${barChart(columns, title.toLowerCase(), objective)}</section>`;
+  const chart = figure(barChart(columns, title.toLowerCase(), objective));
+  return section(title, [note(meaning), chart], { id: which, look: 'figure' });
 }
 
-const note = (content: Content): Html => h`<span class="note">${content}</span>`;
-
-function drillTable(drills: readonly Drill[], hasData: boolean): Html {
-  const cellOf = (attainment: Attainment, objective: string, isTooHigh: boolean): Content => [
-    isTooHigh ? h`<strong class="bad">${attainedInWords(attainment)}</strong>` : attainedInWords(attainment),
-    note(`${objective} ${objectiveInWords(attainment)}`),
+function drillTable(drills: readonly Drill[], hasData: boolean): Content {
+  const dateCell = (drill: Drill): Text => [
+    `${drills.indexOf(drill) + 1}. `,
+    fileLink(drill.page, dateOf(drill)),
+    soft(wallTime(drill.startedAt).slice(11)),
   ];
-  const rows = drills.map((drill, n) => {
-    const { page, startedAt, name, command, verdict, problems, time, point, lostWrites } = drill;
-    const loss = lostWrites > 0 && note(`${counted(lostWrites, 'write')} lost`);
-    return [
-      [h`${n + 1}. <a href="${relativeUrl(page)}">${dateOf(drill)}</a>`, note(wallTime(startedAt).slice(11))],
-      [
-        name,
-        drill.note !== null && note(drill.note),
-        note(command === undefined ? 'fault caused by hand' : h`<code>${command}</code>`),
-      ],
-      [
-        verdictBadge(verdict),
-        problems.map(note),
-        drill.isTakeoverUnconfirmed && note('no takeover confirmed'),
-      ],
-      cellOf(time, 'RTO', isBad(drill, 'time')),
-      ...(hasData ? [[cellOf(point, 'RPO', isBad(drill, 'point')), loss]] : []),
-    ];
-  });
-  const head = ['Date', 'Drill', 'Verdict', 'Recovery time', ...(hasData ? ['Recovery point'] : [])];
-  return table('Drills', head, rows, { numeric: [3, 4] });
+  const columns: ColumnOf<Drill>[] = [
+    ['Date', dateCell],
+    ['Drill', drillCell],
+    ['Verdict', verdictCell],
+    [numeric('Recovery time'), (drill) => figureCell(drill, 'time')],
+  ];
+  if (hasData) columns.push([numeric('Recovery point'), (drill) => figureCell(drill, 'point')]);
+  return tableOf('Drills', drills, columns);
+}
+
+function drillCell({ name, note: remark, command }: Drill): Text {
+  return [name, soft(remark), soft(command === undefined ? 'fault caused by hand' : code(command))];
+}
+
+function verdictCell({ verdict, problems, isTakeoverUnconfirmed }: Drill): Text {
+  const remarks = [...problems, isTakeoverUnconfirmed && 'no takeover confirmed'];
+  return [verdictBadge(verdict), remarks.map((remark) => soft(remark))];
+}
+
+function figureCell(drill: Drill, which: keyof typeof charts): Text {
+  const attained = attainedInWords(drill[which]);
+  return [
+    isBad(drill, which) ? toned('fail', attained) : attained,
+    soft(`${charts[which].objective} ${objectiveInWords(drill[which])}`),
+    which === 'point' && drill.lostWrites > 0 && soft(`${counted(drill.lostWrites, 'write')} lost`),
+  ];
 }

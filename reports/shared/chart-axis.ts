@@ -1,3 +1,5 @@
+import { h, type Html } from './html.ts';
+
 /** The allowed distances between the ticks of a time axis, in seconds. */
 const timeSteps = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400];
 
@@ -48,4 +50,18 @@ export function logAxis(values: readonly number[]): LogAxis {
 /** `0.1 ms`, `100 ms`, `1 s`, `10 s`. */
 export function decadeLabel(ms: number): string {
   return ms >= 1000 ? `${Math.round(ms / 1000)} s` : `${ms < 1 ? ms.toFixed(1) : String(Math.round(ms))} ms`;
+}
+
+/**
+ * The size of the viewBox of a chart. The drawing is stretched to fit the page, while strokes and dots keep
+ * their size.
+ */
+export const chartWidth = 1000;
+export const chartHeight = 100;
+
+/** An axis below a chart. `left` is in percent of its width. */
+export function valueAxis(ticks: readonly { text: string; left: number }[]): Html {
+  return h`<div class="row lane axis"><div class="label"></div><div class="track">${ticks.map(
+    ({ text, left }) => h`<span class="tick middle" style="left:${left.toFixed(2)}%">${text}</span>`,
+  )}</div></div>`;
 }

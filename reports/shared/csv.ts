@@ -2,9 +2,9 @@ import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { namedValues } from '../../lab/util/text/counted.ts';
 
 type Value = string | number | null;
-export type Column<Item> = readonly [name: string, value: (item: Item) => Value];
+export type CsvColumn<Item> = readonly [name: string, value: (item: Item) => Value];
 
-export const summaryColumns: readonly Column<RunSummary>[] = [
+export const summaryColumns: readonly CsvColumn<RunSummary>[] = [
   ['stall_seconds', ({ stallSeconds }) => stallSeconds],
   ['phases_seconds', ({ phases }) => phases.map(({ name, seconds }) => `${name}=${seconds ?? ''}`).join(';')],
   [
@@ -21,7 +21,7 @@ export const summaryColumns: readonly Column<RunSummary>[] = [
 ];
 
 /** Renders the names of the columns, and a row for each item (RFC 4180). */
-export function csvOf<Item>(columns: readonly Column<Item>[], items: readonly Item[]): string {
+export function csvOf<Item>(columns: readonly CsvColumn<Item>[], items: readonly Item[]): string {
   const rows = [columns.map(([name]) => name), ...items.map((item) => columns.map(([, of]) => of(item)))];
   return rows.map((row) => `${row.map(field).join(',')}\r\n`).join('');
 }

@@ -1,7 +1,5 @@
 import { shortSeconds } from '../../lab/results/figures.ts';
 
-export const verdictSigns = { pass: '✓', fail: '✕', unknown: '?' };
-
 /** An estimate: `5 s`, `0.8 s`. */
 export function aboutSeconds(seconds: number): string {
   return `${seconds < 1.5 ? seconds.toFixed(1) : seconds.toFixed(0)} s`;
@@ -32,6 +30,11 @@ export function moment(ms: number): string {
   const minutes = Math.floor(total / 60_000);
   const seconds = ((total % 60_000) / 1000).toFixed(3).padStart(6, '0');
   return `${ms < 0 ? '-' : ''}${minutes}:${seconds}`;
+}
+
+/** `2026-03-02 21:14:07 UTC`; a time that is not ISO 8601 is left unchanged. */
+export function wallTime(iso: string): string {
+  return iso.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z$/, '$1 $2 UTC');
 }
 
 /** Rounds to a whole percentage, but shows 100 % only for exactly 1, and 0 % only for exactly 0. */

@@ -1,3 +1,6 @@
+/** The tables whose rows become blocks on a narrow screen. */
+const reflowed = '.legend,.changes,.stacked,.events,.cells';
+
 /**
  * The page's style sheet. Colours are variables; the dark theme applies only to screens, so print is always
  * light. Phase colours are Paul Tol's "light" scheme (personal.sron.nl/~pault), which suits dark text and is
@@ -18,6 +21,7 @@ h1{font-size:clamp(1.375rem,1rem + 1.5vw,1.875rem);line-height:1.25;letter-spaci
 h2{font-size:1.25rem;line-height:1.3;font-weight:650;letter-spacing:-.006em;margin:0 0 1rem}
 h3{font-size:1rem;font-weight:600;margin:0}
 section{margin-top:2.5rem}
+.unseen-text,.untitled>h2{position:absolute;clip-path:inset(50%);height:1px;width:1px;overflow:hidden;white-space:nowrap}
 section.latency{margin-top:1.5rem}
 .keep,.note .keep{white-space:nowrap}
 main>section:first-child{margin-top:1.75rem}
@@ -35,32 +39,42 @@ a{color:var(--accent)}
 .badge.pass{color:var(--pass);background:var(--pass-tint)}
 .badge.fail{color:var(--fail);background:var(--fail-tint)}
 .badge.unknown{color:var(--unknown);background:var(--unknown-tint)}
+.badge.new{color:var(--accent);background:var(--page);box-shadow:inset 0 0 0 1px var(--accent)}
 .against{margin:0 0 1rem}
-.more{margin:0 0 1rem;padding:.8rem 1rem;background:var(--card);border:1px solid var(--line);border-radius:.6rem;overflow-x:auto;font:.8125rem/1.5 ui-monospace,"SF Mono",Menlo,Consolas,"DejaVu Sans Mono",monospace}
+pre{font-size:.82rem;line-height:1.4;white-space:pre-wrap;overflow-wrap:anywhere;margin:.4rem 0 .8rem}
+pre ins,pre del{display:block;text-decoration:none}
+pre ins{background:#2da44e26}pre del{background:#cf222e26}
+pre.output{white-space:pre;margin:0 0 1rem;padding:.8rem 1rem;background:var(--card);border:1px solid var(--line);border-radius:.6rem;overflow-x:auto;font:.8125rem/1.5 ui-monospace,"SF Mono",Menlo,Consolas,"DejaVu Sans Mono",monospace}
 .against li{display:flex;gap:.6rem;align-items:baseline;margin:.3rem 0}
 .cautions{margin-top:1.25rem;padding:.55rem .8rem;border-radius:.4rem;background:var(--unknown-tint);font-size:.875rem}
 .also{margin:0 0 1rem;max-width:60rem}
 .changes .num{width:5.5rem;padding-right:1.25rem}
 .changes .num b{display:block}
-.changes .num span{color:var(--soft);font-size:.8125rem}
+.changes .num span{font-size:.8125rem}
 .changes tbody th{width:17rem;font-weight:400}
 .changes th code{color:var(--soft);display:block}
 .changes td:last-child{width:16rem}
-.bad{color:var(--fail)}
+.bad,strong.fail,b.fail{color:var(--fail)}
+strong.unknown,b.unknown{color:var(--unknown)}
+.below{display:block}
+.spaced{list-style:disc;padding-left:1.2rem}
+.spaced li::marker{color:var(--strong)}
+.spaced li{margin:.35rem 0;max-width:60rem;overflow-wrap:anywhere}
+.facts div{display:grid;grid-template-columns:auto minmax(0,1fr);gap:.2rem .8rem;margin:.6rem 0}
+.facts dd{grid-column:2;margin:0}
+.share{display:block;height:.7rem;min-width:2px;margin:.3rem 0 .15rem;border-radius:2px;background:var(--dot)}
 .tag{border:1px solid var(--strong);border-radius:.25rem;padding:0 .3em;font-size:.8125rem;white-space:nowrap}
 .figures{display:grid;grid-template-columns:repeat(auto-fit,minmax(9.5rem,1fr));margin:0;border:1px solid var(--line);border-radius:.6rem;overflow:hidden}
 .figures>div{background:var(--card);box-shadow:0 0 0 .5px var(--line);padding:.85rem 1rem .9rem}
 .figures dt{font-size:.8125rem;color:var(--soft)}
 .figures dd{margin:0}
 .figures b{display:block;font-size:1.625rem;line-height:1.3;font-weight:600;letter-spacing:-.015em}
-.figures span{font-size:.8125rem;color:var(--soft)}
-.figures .fail b{color:var(--fail)}
-.figures .unknown b{color:var(--unknown)}
+.figures span{font-size:.8125rem}
 article{background:var(--card);border:1px solid var(--line);border-radius:.6rem;padding:1.1rem 1.25rem 1.25rem;margin-top:1rem}
 article h3 .name::first-letter{text-transform:uppercase}
 article h3 .name::after{content:" ·";color:var(--soft)}
 article h3 .name{display:inline-block}
-.stall b{font-size:1.25rem;font-weight:600}
+.summary b{font-size:1.25rem;font-weight:600}
 .bar{display:flex;gap:2px;height:2.75rem;margin-top:.75rem}
 .part{min-width:3px;flex-basis:0;overflow:hidden;container-type:inline-size;display:flex;align-items:center;border-radius:2px;color:#14171b;
 box-shadow:inset 0 0 0 1px rgba(0,0,0,.28);-webkit-print-color-adjust:exact;print-color-adjust:exact}
@@ -81,12 +95,10 @@ box-shadow:inset 0 0 0 1px rgba(0,0,0,.28);-webkit-print-color-adjust:exact;prin
 .ticks span:first-child::before{left:0}
 .budget{display:grid;grid-template-columns:minmax(8rem,14rem) 1fr;gap:.1rem 1rem;align-items:center;margin:1rem 0 .5rem;font-size:.875rem}
 .budget p{margin:0}
-.budget strong{color:var(--fail)}
 .meter{position:relative;height:.5rem;border-radius:.25rem;background:var(--line);-webkit-print-color-adjust:exact;print-color-adjust:exact}
 .meter span{position:absolute;inset:0 auto 0 0;border-radius:.25rem;background:var(--accent)}
 .meter .over{background:var(--fail)}
 .meter i{position:absolute;top:-.2rem;bottom:-.2rem;border-left:2px solid var(--ink);margin-left:-2px}
-.predicted strong{color:var(--unknown)}
 .predicted.note::first-letter{text-transform:uppercase}
 .budget details{grid-column:1/-1}
 article details{border:0;font-size:.875rem}
@@ -94,15 +106,16 @@ article summary{padding:.35rem 0;color:var(--soft)}
 .terms li{display:grid;grid-template-columns:3.75rem minmax(0,1fr)}
 .terms b{font-weight:600;white-space:nowrap}
 .scroll{overflow-x:auto;max-width:100%}
-.tall{max-height:34rem;overflow-y:auto;border:1px solid var(--line);border-radius:.6rem;background:var(--card)}
+.scroll:has(.events){max-height:34rem;overflow-y:auto;border:1px solid var(--line);border-radius:.6rem;background:var(--card)}
 :focus-visible{outline:2px solid var(--accent);outline-offset:2px;border-radius:.25rem}
 table{border-collapse:collapse;width:100%;font-size:.875rem}
 th,td{text-align:left;vertical-align:top;padding:.45rem 1.5rem .45rem 0;border-bottom:1px solid var(--line);font-weight:400}
 tbody th{font-weight:600}
+.indented th{padding-left:1rem;font-weight:400}
 thead th{color:var(--soft);font-size:.8125rem;white-space:nowrap}
 .num{text-align:right;white-space:nowrap}
 td:last-child,th:last-child{padding-right:0}
-tfoot th,tfoot td{font-weight:650;border-bottom:0}
+.total>th,.total>td{font-weight:650;border-bottom:0}
 .legend{margin-top:.25rem}
 .legend tbody th{white-space:nowrap}
 .key{display:inline-block;width:1.35rem;height:1.35rem;line-height:1.35rem;margin-right:.55rem;border-radius:.25rem;text-align:center;font-size:.75rem;font-weight:600;color:#14171b;
@@ -145,7 +158,7 @@ rect.fault{fill:var(--fault)}rect.stall{fill:var(--stall)}
 .axis .track{height:1.25rem}
 .axis{margin-top:.35rem}
 .tick{position:absolute;transform:translateX(-50%);font-size:.75rem;color:var(--soft)}
-.tick:first-child{transform:none}
+.tick:first-child:not(.middle){transform:none}
 .tick.end{transform:translateX(-100%)}
 td ul{min-width:15rem}
 .cursor{position:absolute;top:0;bottom:1.5rem;border-left:1px solid var(--ink);pointer-events:none}
@@ -155,20 +168,17 @@ td ul{min-width:15rem}
 .filter select,.filter input[type=search]{font:inherit;color:inherit;background:var(--card);border:1px solid var(--strong);border-radius:.35rem;padding:.25rem .5rem;margin-left:.3rem;max-width:12rem}
 .filter output{color:var(--soft);margin-left:auto}
 .events td,.events th{padding:.3rem .9rem}
-.events .plus-minus{padding-left:0}
+.events td.plus-minus{padding-left:0}
+.events th.plus-minus{text-align:left}
 .events thead th{position:sticky;top:0;background:var(--card);box-shadow:0 1px 0 var(--line);border-bottom:0;padding:.5rem .9rem}
-.events .text{width:100%;overflow-wrap:anywhere}
-.events .log .text{color:var(--soft);font:.8125rem/1.5 ui-monospace,"SF Mono",Menlo,Consolas,"DejaVu Sans Mono",monospace}
+.events td.text{width:100%;overflow-wrap:anywhere}
+.events .log code{display:block;color:var(--soft);font-size:.8125rem;line-height:1.5}
 .events .source,.events .node{white-space:nowrap}
 .subject{font-weight:600}
-.words ul{list-style:disc;padding-left:1.2rem}
-.words li{margin:.35rem 0;max-width:60rem}
-.words li::marker{color:var(--strong)}
-.words li .note{display:block}
-.words h4{font-size:.9375rem;font-weight:600;margin:1rem 0 .2rem}
 details{border-bottom:1px solid var(--line)}
 summary{padding:.7rem 0;cursor:pointer}
-summary h3{display:inline}
+summary h3,summary h4{display:inline}
+summary h4{font:inherit}
 details>:not(summary){margin-bottom:1rem}
 details tbody tr:last-child>*{border-bottom:0}
 section>h3{margin:1.5rem 0 .5rem}
@@ -181,25 +191,21 @@ article{padding:.9rem 1rem 1rem}
 .figures{grid-template-columns:repeat(2,1fr)}
 .figures>div:last-child:nth-child(odd){grid-column:span 2}
 .budget{grid-template-columns:1fr;gap:.4rem}
-.legend,.legend tbody,.legend tfoot{display:block}
-.legend thead{position:absolute;clip-path:inset(50%);height:1px;overflow:hidden}
-.legend tr{display:grid;grid-template-columns:1fr auto;padding:.55rem 0;border-bottom:1px solid var(--line)}
-.legend tfoot tr{border-bottom:0}
-.legend tr>*{border:0;padding:0}
+.facts div{display:block}
+:is(${reflowed}),:is(${reflowed}) tbody{display:block}
+:is(${reflowed}) thead{position:absolute;clip-path:inset(50%);height:1px;overflow:hidden}
+:is(${reflowed}) tr{display:grid;padding:.55rem 0;border-bottom:1px solid var(--line)}
+:is(${reflowed}) tr>*{border:0;padding:0;width:auto}
+.legend tr{grid-template-columns:1fr auto}
+.legend .total{border-bottom:0}
 .legend .evidence,.legend .governed{grid-column:1/-1;padding:.15rem 0 0 1.9rem}
-.legend tfoot td:empty,.legend .governed:empty{display:none}
+.legend td:empty{display:none}
 .latency figcaption{margin-left:0}
-.changes,.changes tbody{display:block}
-.changes thead{position:absolute;clip-path:inset(50%);height:1px;overflow:hidden}
-.changes tr{display:grid;grid-template-columns:4.5rem 1fr;gap:.2rem .75rem;padding:.55rem 0;border-bottom:1px solid var(--line)}
-.changes tr>*{border:0;padding:0;width:auto}
+.changes tr{grid-template-columns:4.5rem 1fr;gap:.2rem .75rem}
 .changes tr>.num{grid-row:1/4;white-space:normal}
 .changes tr>:not(.num){grid-column:2}
 .changes td:nth-child(3){color:var(--soft)}
-.stacked,.stacked tbody{display:block}
-.stacked thead{position:absolute;clip-path:inset(50%);height:1px;overflow:hidden}
-.stacked tr{display:grid;grid-template-columns:1fr auto;gap:.1rem .75rem;padding:.55rem 0;border-bottom:1px solid var(--line)}
-.stacked tr>*{border:0;padding:0}
+.stacked tr{grid-template-columns:1fr auto;gap:.1rem .75rem}
 .stacked td:last-child{grid-column:1/-1}
 .plot{height:10rem}
 .level{font-size:.6875rem;right:.35rem}
@@ -216,14 +222,12 @@ th,td{padding-right:.9rem}
 .filter label{flex:1 1 8rem}
 .filter select,.filter input[type=search]{display:block;width:100%;max-width:none;margin:.15rem 0 0;padding:.45rem .5rem}
 .filter .tick-box{flex:0 0 auto;align-self:end;padding-bottom:.4rem}
-.events,.events tbody{display:block}
-.events thead{position:absolute;clip-path:inset(50%);height:1px;overflow:hidden}
-.events tr{display:grid;grid-template-columns:auto 1fr auto auto;gap:0 .75rem;padding:.45rem .8rem;border-bottom:1px solid var(--line)}
+.events tr{grid-template-columns:auto 1fr auto auto;gap:0 .75rem;padding:.45rem .8rem}
 .events tr[hidden]{display:none}
-.events td{border:0;padding:0;text-align:left}
+.events td{text-align:left}
 .events .source,.events .node{color:var(--soft)}
 .events .text{grid-column:1/-1}
-.tall{max-height:28rem}
+.scroll:has(.events){max-height:28rem}
 }
 @media print{
 @page{margin:14mm}
@@ -236,9 +240,9 @@ th,td{padding-top:.2rem;padding-bottom:.2rem}
 footer{break-before:avoid}
 summary{padding:.4rem 0}
 .filter,.readout,.cursor{display:none}
-.scroll,.tall{overflow:visible;max-height:none;border:0}
+.scroll,.scroll:has(.events){overflow:visible;max-height:none;border:0}
 .events thead th{position:static}
-pre{white-space:pre-wrap}
+pre.output{white-space:pre-wrap}
 article,.row,tr,.figures,.against li{break-inside:avoid}
 h2,h3,summary{break-after:avoid}
 thead{display:table-header-group}

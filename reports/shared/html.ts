@@ -6,13 +6,13 @@ export interface Html {
 }
 
 /** A value in a template. Text is escaped; null, undefined and false are left out. */
-export type Content = Html | string | number | null | undefined | false | readonly Content[];
+export type Fragment = Html | string | number | null | undefined | false | readonly Fragment[];
 
 /**
  * A template tag for markup. Every value is escaped unless it is markup itself. Attribute values must be
  * quoted in the template.
  */
-export function h(strings: TemplateStringsArray, ...values: readonly Content[]): Html {
+export function h(strings: TemplateStringsArray, ...values: readonly Fragment[]): Html {
   return raw(strings.map((string, i) => string + render(values[i])).join(''));
 }
 
@@ -37,7 +37,7 @@ export function jsonEscape(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-function render(value: Content): string {
+function render(value: Fragment): string {
   if (value === null || value === undefined || value === false) return '';
   if (typeof value === 'string') return escape(value);
   if (typeof value === 'number') return String(value);

@@ -1,8 +1,10 @@
 import { phaseLabel } from '../../lab/results/phases.ts';
-import type { Sweep, SweptWindow } from './sweep.ts';
+import { section } from '../document/blocks.ts';
+import type { Content } from '../document/model.ts';
+import { numeric, tableOf, type ColumnOf } from '../document/table.ts';
+import { dash } from '../document/text.ts';
+import type { Sweep, SweptCell, SweptWindow } from './sweep.ts';
 import { shortSeconds } from '../../lab/results/figures.ts';
-
-export const differingPhasesTitle = 'Phases that differ (medians)';
 
 /** Runs with the same settings often differ by less. */
 const leastDifferenceSeconds = 1;
@@ -11,25 +13,28 @@ const leastDifferenceSeconds = 1;
  * Returns a table of the phases whose length differs between the combinations, or nothing if none does. The
  * stalls alone can hide the effect of a setting: clients that retry at intervals wait longer if the service
  * is back sooner.
- * @param none the mark for a figure that does not exist
  */
-export function differingPhases(
-  { axes, cells }: Sweep,
-  windowName: string,
-  none: string,
-): { head: string[]; rows: string[][] } | undefined {
-  const windows = cells.map((cell) => cell.windows.find(({ name }) => name === windowName));
-  const measured = windows.filter((each) => each !== undefined).filter((each) => each.measured.length > 0);
+export function differingPhases({ axes, cells }: Sweep, windowName: string): Content {
+  const windowOf = (cell: SweptCell) => cell.windows.find(({ name }) => name === windowName);
+  const measured = cells.flatMap((cell) => windowOf(cell) ?? []).filter((each) => each.measured.length > 0);
   const allPhases = new Set(measured.flatMap(({ phases }) => phases.map(({ name }) => name)));
-  const differing = [...allPhases].filter((phase) => differs(phase, measured));
-  if (differing.length === 0) return undefined;
-  return {
-    head: [...axes.map(({ name }) => name), ...differing.map(phaseLabel)],
-    rows: cells.map((cell, i) => [
-      ...axes.map(({ name }) => String(cell.at[name] ?? '')),
-      ...differing.map((phase) => medianText(phase, windows[i]) ?? none),
-    ]),
-  };
+  const columns = [...allPhases]
+    .filter((phase) => differs(phase, measured))
+    .map((phase): ColumnOf<SweptCell> => [
+      numeric(phaseLabel(phase)),
+      (cell) => medianText(phase, windowOf(cell)) ?? dash,
+    ]);
+  if (columns.length === 0) return [];
+  const phases = tableOf(`Phases that differ in ${windowName}`, cells, [...axisColumns(axes), ...columns]);
+  return section('Phases that differ (medians)', phases);
+}
+
+/** The columns that name a combination. */
+export function axisColumns(axes: Sweep['axes']): ColumnOf<SweptCell>[] {
+  return axes.map(({ name }, i) => [
+    i === 0 ? name : { head: name, align: 'right' },
+    ({ at }) => String(at[name] ?? ''),
+  ]);
 }
 
 /** A phase that did not occur took no time. One whose end was not observed has no known length. */

@@ -15,9 +15,9 @@ import { listed } from '../shared/figures.ts';
 
 export function verdictWord({ verdict, goal }: Tuning): string {
   const words: Record<Verdict, string> = {
-    pass: goal.maxStallSeconds === null ? 'DONE' : 'REACHED',
-    fail: 'NOT REACHED',
-    unknown: 'UNKNOWN',
+    pass: goal.maxStallSeconds === null ? 'done' : 'reached',
+    fail: 'not reached',
+    unknown: 'unknown',
   };
   return words[verdict];
 }

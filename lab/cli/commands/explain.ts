@@ -1,9 +1,9 @@
 import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { explain, type Explanation } from '../../../reports/run/explain.ts';
+import { explain } from '../../../reports/run/explain.ts';
 import { renderPlainFacts } from '../../../reports/run/plain-facts.ts';
-import { renderExplanation } from '../../../reports/run/explain/text.ts';
+import { renderExplanation, type ExplanationOptions } from '../../../reports/run/explain/text.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { outOption } from '../options.ts';
 import { print, printColoured, printJson, layoutOf } from '../output.ts';
@@ -53,14 +53,14 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       };
       if (options.json === true) printJson(context, explanationAsJson(explain(judgedAgain(record))));
       else if (record.windows.length === 0) printFacts();
-      else printColoured(context, renderExplanation(explainOr(record, printFacts), layout));
+      else printColoured(context, explainOr(record, layout, printFacts));
     });
 }
 
 /** If a bug in lab keeps it from explaining a run, calls `showFacts` before the error is reported. */
-function explainOr(record: RunRecord, showFacts: () => void): Explanation {
+function explainOr(record: RunRecord, layout: ExplanationOptions, showFacts: () => void): string {
   try {
-    return explain(judgedAgain(record));
+    return renderExplanation(judgedAgain(record), layout);
   } catch (error) {
     showFacts();
     throw error;

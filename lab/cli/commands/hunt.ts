@@ -1,5 +1,6 @@
 import { dirname, join, relative, resolve } from 'node:path';
-import { huntHtml, huntJunit, huntText } from '../../../reports/hunt/formats.ts';
+import { huntHtml, huntText } from '../../../reports/hunt/document.ts';
+import { huntJunit } from '../../../reports/hunt/junit.ts';
 import { headlineOf } from '../../../reports/hunt/words.ts';
 import { newSearch, possibleActions } from '../../campaigns/hunt/new-search.ts';
 import { remediesFor } from '../../campaigns/hunt/findings.ts';

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { firstDifferenceOf } from '../../../reports/compare/first-difference.ts';
-import { firstDifferenceLines } from '../../../reports/compare/text.ts';
+import { firstDifference } from '../../../reports/compare/text.ts';
+import { terminalLines } from '../../../reports/document/terminal.ts';
 import { moment } from '../../../reports/shared/figures.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { isFormerNameOf, recordedHardware } from '../../store/migrations/older-replays.ts';
@@ -204,7 +205,8 @@ async function replayAll(context: CliContext, options: ReplayOptions, replay: Re
   // Where the two runs first diverge, if they do.
   const parting = record && firstDifferenceOf(recorded, record);
   const width = context.stdout.columns ?? 100;
-  const lines = firstDifferenceLines(parting, width, { a: 'recorded', b: 'replayed' });
+  const difference = firstDifference(parting, { a: 'recorded', b: 'replayed' });
+  const lines = terminalLines(difference, { colour: false, width });
   printResult(context, options, { recorded: recorded.id, parting, record }, `\n${lines.join('\n')}`);
   context.exitWith(exitCodeOf(records));
 }

@@ -1,7 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { renderTuningHtml } from '../../../reports/tuning/html.ts';
-import { renderTuning } from '../../../reports/tuning/text.ts';
+import { renderTuning, renderTuningHtml } from '../../../reports/tuning/document.ts';
 import type { ProofStep } from '../../campaigns/tune/proof.ts';
 import { openRuns } from '../../campaigns/tune/runs.ts';
 import { estimateTimeLeft } from '../../campaigns/tune/time-left.ts';

@@ -3,6 +3,7 @@ import type { ClientStatus, MeasureRequest, Operator } from '../../real-cluster/
 import { inSeconds } from '../../results/figures.ts';
 import { InterruptedError } from '../../util/errors.ts';
 import { counted } from '../../util/text/counted.ts';
+import { aligned } from '../../../reports/document/terminal/layout.ts';
 import { printable } from '../../util/text/printable.ts';
 import { formatDuration } from '../../util/time/duration.ts';
 import { printNote } from '../output.ts';
@@ -98,8 +99,7 @@ function promptOf({ command, forMs }: MeasureRequest): string {
 function statusPrinter(progress: CommandProgress): Operator['show'] {
   const known = new Map<string, ClientStatus>();
   return (statuses) => {
-    const width = Math.max(...statuses.map(({ name }) => name.length));
-    progress.showAbove(statuses.map((status) => `  ${status.name.padEnd(width)}  ${stateInWords(status)}`));
+    progress.showAbove(aligned(statuses.map((status) => [`  ${status.name}`, stateInWords(status)])));
     for (const status of statuses) {
       const before = known.get(status.name);
       known.set(status.name, status);

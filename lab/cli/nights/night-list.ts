@@ -13,8 +13,10 @@ import type { CliContext } from '../program.ts';
 import type { PreparedNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { NightRequest } from './night-request.ts';
 import type { NightOptions } from './night-options.ts';
-import { print, printJson, printNote, table } from '../output.ts';
-import { paragraphs } from '../../../reports/shared/terminal-text.ts';
+import { print, printJson, printNote } from '../output.ts';
+import { group, line } from '../../../reports/document/blocks.ts';
+import { table } from '../../../reports/document/table.ts';
+import { terminalText } from '../../../reports/document/terminal.ts';
 
 /**
  * Prints what a night would run.
@@ -93,19 +95,21 @@ function textOf(data: ReturnType<typeof planSummary> & { stacks: string | null }
     formatDuration(run.seconds),
     run.from,
   ]);
-  return paragraphs([
-    [
-      `${counted(runs.length, 'run')}${part}: about ${formatDuration(data.seconds)} on ${data.provider}, ${labs} (${resources})`,
-      ...(data.stacks === null ? [] : [data.stacks]),
-    ],
-    rows.length === 0
-      ? ['nothing to run']
-      : [table([['#', 'stack/scenario', 'run', 'start', 'time', 'estimated from'], ...rows])],
-    leftOut.map(({ cell, repeats, why }) => `skipped: ${cell}, ${counted(repeats, 'run')}: ${why}`),
-    without.map(({ cell, why, isExcluded }) =>
-      isExcluded ? `skipped: ${cell}: ${why}` : `not applicable: ${cell}: ${why}`,
+  const total = `${counted(runs.length, 'run')}${part}: about ${formatDuration(data.seconds)} on ${data.provider}, ${labs} (${resources})`;
+  const heads = ['#', 'stack/scenario', 'run', 'start', 'time', 'estimated from'];
+  const content = [
+    group([line(total), line(data.stacks)]),
+    rows.length === 0 ? line('nothing to run') : table('Runs', heads, rows),
+    group(
+      leftOut.map(({ cell, repeats, why }) => line(`skipped: ${cell}, ${counted(repeats, 'run')}: ${why}`)),
     ),
-  ]);
+    group(
+      without.map(({ cell, why, isExcluded }) =>
+        line(`${isExcluded ? 'skipped' : 'not applicable'}: ${cell}: ${why}`),
+      ),
+    ),
+  ];
+  return terminalText(content, { colour: false, width: Infinity });
 }
 
 /**

@@ -9,7 +9,7 @@ import { printable, printableLines } from '../../util/text/printable.ts';
 import { silent } from '../../util/progress.ts';
 import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';
 import { flatSteps } from '../terminal/progress.ts';
-import { packed } from '../../../reports/shared/terminal-text.ts';
+import { aligned, packed, widthOf } from '../../../reports/document/terminal/layout.ts';
 
 const symbols = {
   pending: '·',
@@ -162,18 +162,16 @@ export function matrixLines(
     const cell = cells.find((each) => variantNameOf(each) === row && each.scenario === scenario);
     return cell === undefined ? '' : cellText(statesOf(cell));
   };
-  const nameWidth = Math.max(...rows.map((row) => row.length));
+  const head = scenarios.map((_, i) => String(i + 1));
   const body = rows.map((row) => scenarios.map((scenario) => text(row, scenario)));
-  const cellWidth = Math.max(2, ...body.flat().map((each) => each.length));
-  const line = (name: string, columns: readonly string[]): string =>
-    `  ${name.padEnd(nameWidth)}  ${columns.map((each) => each.padEnd(cellWidth)).join(' ')}`.trimEnd();
-  const columnNumbers = scenarios.map((_, i) => String(i + 1));
+  const minWidth = Math.max(2, ...body.flat().map(widthOf));
+  const lines = aligned(
+    [['', ...head], ...rows.map((row, i) => [`${row} `, ...(body[i] ?? [])])],
+    [{}, ...scenarios.map(() => ({ minWidth }))],
+    ' ',
+  );
   const legend = scenarios.map((scenario, i) => `${i + 1} ${scenario}`);
-  return [
-    line('', columnNumbers),
-    ...rows.map((row, i) => line(row, body[i] ?? [])),
-    ...packed(legend, width - 2).map((each) => `  ${each}`),
-  ];
+  return [...lines, ...packed(legend, width - 2)].map((line) => `  ${line}`);
 }
 
 const isOver = (state: RepeatState): boolean => state !== 'pending' && state !== 'running';

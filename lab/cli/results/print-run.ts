@@ -5,10 +5,9 @@ import { replaceOwnFile } from '../../util/files/files.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { RunRecord } from '../../results/record.ts';
 import type { Script } from '../../results/cluster/twin-facts.ts';
-import { explain } from '../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../reports/run/html.ts';
-import { renderRepeats } from '../../../reports/repeats/text.ts';
+import { renderRepeats } from '../../../reports/repeats/document.ts';
 import { summariseRepeats } from '../../../reports/repeats/repeats.ts';
 import { renderTerminal } from '../../../reports/run/terminal.ts';
 import { latestLink } from '../../store/latest-link.ts';
@@ -72,7 +71,7 @@ export function printRun(
   printColoured(context, renderTerminal(record, layout, scripts));
   if (options.verbose === true && record.windows.length > 0) {
     print(context, '');
-    const explanation = renderExplanation(explain(record), { ...layout, evidence: true, withHead: false });
+    const explanation = renderExplanation(record, { ...layout, evidence: true, withHead: false });
     printColoured(context, explanation);
   }
 }

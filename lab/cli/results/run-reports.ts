@@ -1,6 +1,6 @@
 import { join, relative, resolve, sep } from 'node:path';
-import { renderRunsCsv, renderRunsJunit, renderRunsMarkdown } from '../../../reports/runs/for-ci.ts';
-import { renderRunsHtml } from '../../../reports/runs/html.ts';
+import { renderRunsHtml, renderRunsMarkdown } from '../../../reports/runs/document.ts';
+import { renderRunsCsv, renderRunsJunit } from '../../../reports/runs/for-ci.ts';
 import { messageOf } from '../../util/errors.ts';
 import { replaceFile, replaceOwnFile } from '../../util/files/files.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
@@ -8,8 +8,7 @@ import type { CliContext, GlobalOptions } from '../program.ts';
 import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
 import { displayPath } from './print-run.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { renderSweepHtml } from '../../../reports/sweep/html.ts';
-import { renderSweep } from '../../../reports/sweep/text.ts';
+import { renderSweep, renderSweepHtml } from '../../../reports/sweep/document.ts';
 import { sweepOf } from '../../../reports/sweep/sweep.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
 

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import { sliceTo } from '../../../reports/document/terminal/layout.ts';
 import { printable } from '../../util/text/printable.ts';
 import { painter } from '../output.ts';
 import type { OutputStream } from '../program.ts';
@@ -46,7 +47,7 @@ export function openScreen(
    * erase only one.
    */
   const truncate = (line: string): string =>
-    printable(stripVTControlCharacters(line)).slice(0, Math.max(10, (stream.columns ?? 80) - 1));
+    sliceTo(printable(stripVTControlCharacters(line)), Math.max(10, (stream.columns ?? 80) - 1));
   const lineOf = ({ text, startedMs, expectedMs }: Row): string => {
     const indent = /^ */.exec(text)?.[0] ?? '';
     const elapsed = `${((nowMs() - startedMs) / 1000).toFixed(0)} s`;

@@ -1,6 +1,6 @@
 import type { Saving } from '../../../lab/advice/saving.ts';
 import { trialOf } from '../../../lab/advice/trials.ts';
-import { setOptions } from '../advice-lines.ts';
+import { setOptions } from '../advice-words.ts';
 import type { Explanation } from '../explain.ts';
 
 /** Returns the output of `lab explain --json`, in which each piece of advice is one flat object. */

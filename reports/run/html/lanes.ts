@@ -1,13 +1,14 @@
 import type { ClientResult, RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
+import { figure, paragraphs, section } from '../../document/blocks.ts';
+import type { Content } from '../../document/model.ts';
 import { moment } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/text/counted.ts';
 import { timeLabel, timeTicks } from '../../shared/chart-axis.ts';
 import { overlapsOf } from '../../../lab/results/cluster/overlaps.ts';
 import { defectOf, isActive, stateInWords } from '../../../lab/results/state/cluster-state.ts';
 import { historyOf, periodsOf } from '../../../lab/explain/history/history.ts';
-import { h, type Content, type Html } from '../../shared/html.ts';
+import { h, type Fragment, type Html } from '../../shared/html.ts';
 import { delaySentences, holdingKinds } from '../explain/throughout.ts';
-import { nonBreaking } from '../../shared/page.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
 
 interface Span {
@@ -19,12 +20,12 @@ interface Span {
   className: string;
 }
 
-function lane(label: string, content: Content, className = ''): Html {
+function lane(label: string, content: Fragment, className = ''): Html {
   return h`<div class="row lane ${className}"><div class="label">${label}</div><div class="track">${content}</div></div>`;
 }
 
 /** A row with spans on the time axis; nothing if there are no spans. */
-function spanLane(label: string, spans: readonly Span[], endMs: number): Content {
+function spanLane(label: string, spans: readonly Span[], endMs: number): Fragment {
   const drawn = spans
     .filter(({ fromMs }) => fromMs < endMs)
     .map((span) => {
@@ -37,7 +38,7 @@ function spanLane(label: string, spans: readonly Span[], endMs: number): Content
 }
 
 /** Renders two rows of a chart: the faults from injection to healing, and the measured windows. */
-export function runLanes(record: RunRecord, endMs: number): Content {
+export function runLanes(record: RunRecord, endMs: number): Fragment {
   const faults = record.faults.flatMap(({ name, node, injectedMs, healedMs }) => {
     const text = `${name} ${node}${healedMs === null ? ', not healed' : ''}`;
     return injectedMs === null
@@ -53,7 +54,7 @@ export function runLanes(record: RunRecord, endMs: number): Content {
   return [spanLane('fault', faults, endMs), spanLane('window', windows, endMs)];
 }
 
-export function serverLanes(record: RunRecord, endMs: number): Content {
+export function serverLanes(record: RunRecord, endMs: number): Fragment {
   const periods = periodsOf(historyOf(record), 0, endMs);
   const rows = new Map<string, Span[]>();
   for (const { fromMs, toMs, state } of periods)
@@ -76,7 +77,7 @@ function classOf(server: Parameters<typeof isActive>[0]): string {
 }
 
 /** Stretches in which a client's writes failed instead of blocking. */
-export function failingLane(client: ClientResult, endMs: number): Content {
+export function failingLane(client: ClientResult, endMs: number): Fragment {
   const failing = client.failing.map((stretch): Span => ({
     fromMs: stretch.startMs,
     toMs: stretch.endMs,
@@ -92,7 +93,7 @@ const labels = { address: 'address', announcement: 'ARP', service: 'answers', re
 /**
  * Renders rows such as "nfs01 Primary". ARP rows appear only if two servers announced the address at once.
  */
-function holderLanes(periods: readonly HoldingPeriod[], endMs: number): Content {
+function holderLanes(periods: readonly HoldingPeriod[], endMs: number): Fragment {
   return holdingKinds.map((of) => {
     const own = periods.filter((period) => period.of === of);
     const nodes = [...new Set(own.map((period) => period.node))].sort();
@@ -106,7 +107,7 @@ function holderLanes(periods: readonly HoldingPeriod[], endMs: number): Content 
 }
 
 /** Renders a row for each thing, such as the address, that two servers held at the same time. */
-export function overlapLanes(periods: readonly HoldingPeriod[], endMs: number): Content {
+export function overlapLanes(periods: readonly HoldingPeriod[], endMs: number): Fragment {
   return holdingKinds.map((of) => {
     const both = overlapsOf(periods.filter((period) => period.of === of)).map((overlap) => ({
       ...overlap,
@@ -141,18 +142,10 @@ export function writesEndMs({ clients, windows }: RunRecord): number {
  * Renders when each server held the address, answered clients and was DRBD primary. Records store these
  * periods as `tenures`.
  */
-export function holderSection(record: RunRecord): Html {
+export function holderSection(record: RunRecord): Content {
   const endMs = Math.max(record.durationMs, writesEndMs(record));
-  const sentences = delaySentences(record);
-  if (endMs <= 0 || record.tenures.length + sentences.length === 0) return h``;
-  return h`<section aria-labelledby="holders"><h2 id="holders">Who was active</h2>
-${
-  record.tenures.length > 0 &&
-  h`<div class="chart">
-${runLanes(record, endMs)}
-${holderLanes(record.tenures, endMs)}
-${timeAxisLane(endMs)}
-</div>`
-}
-${sentences.map((sentence) => h`<p>${nonBreaking(sentence)}</p>`)}</section>`;
+  if (endMs <= 0) return [];
+  const lanes = [runLanes(record, endMs), holderLanes(record.tenures, endMs), timeAxisLane(endMs)];
+  const chart = record.tenures.length > 0 && figure(h`<div class="chart">${lanes}</div>`);
+  return section('Who was active', [chart, paragraphs(delaySentences(record))], { id: 'holders' });
 }

@@ -1,12 +1,20 @@
 import { withStallsUntilRepair } from '../../../lab/results/clients/final-repair.ts';
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
+import { figure, section } from '../../document/blocks.ts';
+import type { Content } from '../../document/model.ts';
 import { latency, moment } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/text/counted.ts';
-import { decadeLabel, logAxis, timeTicks, type LogAxis } from '../../shared/chart-axis.ts';
+import {
+  chartHeight,
+  chartWidth,
+  decadeLabel,
+  logAxis,
+  timeTicks,
+  type LogAxis,
+} from '../../shared/chart-axis.ts';
 import { h, inlineJson, type Html } from '../../shared/html.ts';
 import { timeAxisLane, failingLane, overlapLanes, runLanes, serverLanes, writesEndMs } from './lanes.ts';
 import { pointsOf, thinned, type Point } from './points.ts';
-import { chartHeight, chartWidth } from '../../shared/page.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
 
 /** The most operations that are drawn for a client. If there are more, only the extremes are kept. */
@@ -16,13 +24,13 @@ const maxPoints = 2400;
  * Renders a panel for each client with its write latency on a log axis, and the faults and server states on
  * the same time axis.
  */
-export function latencySection(record: RunRecord): Html {
+export function latencySection(record: RunRecord): Content {
   const endMs = writesEndMs(record);
   const drawn = record.clients.map((client): Series => {
     const all = pointsOf(client.samples);
     return { client, all, points: thinned(all, maxPoints) };
   });
-  if (endMs <= 0 || drawn.every(({ all }) => all.length === 0)) return h``;
+  if (endMs <= 0 || drawn.every(({ all }) => all.length === 0)) return [];
   const axis = logAxis(drawn.flatMap(({ all }) => all.map((point) => point.latencyMs)));
   const isThinned = drawn.some(({ all, points }) => points.length < all.length);
   const hover = drawn.map(({ client, points }) => ({
@@ -31,7 +39,7 @@ export function latencySection(record: RunRecord): Html {
     latencyMs: points.map((point) => Math.round(point.latencyMs * 10) / 10),
     error: Object.fromEntries(points.flatMap((point, i) => (point.error === null ? [] : [[i, point.error]]))),
   }));
-  return h`<section aria-label="How long each write took" class="latency"><figure>
+  const chart = h`<figure>
 <div class="chart" id="chart">
 ${runLanes(record, endMs)}
 ${drawn.map((series) => [panel(record, series, axis, endMs), failingLane(series.client, endMs)])}
@@ -46,7 +54,8 @@ ${timeAxisLane(endMs)}
     ' There are too many to draw, so only the slowest and the fastest write of each time slice are shown.'
   }</figcaption>
 </figure>
-<script type="application/json" id="chart-data">${inlineJson({ endMs, clients: hover })}</script></section>`;
+<script type="application/json" id="chart-data">${inlineJson({ endMs, clients: hover })}</script>`;
+  return section('How long each write took', figure(chart), { id: 'latency', look: 'latency untitled' });
 }
 
 /** The operations of a client. `points` is the subset of `all` that is drawn. */

@@ -16,15 +16,20 @@
   const form = document.getElementById('event-filter');
   const events = document.getElementById('events');
   if (form && events) {
-    const rows = [...events.tBodies[0].rows].map((row) => ({ row, text: row.textContent.toLowerCase() }));
+    const rows = [...events.tBodies[0].rows].map((row) => ({
+      row,
+      source: row.querySelector('.source').textContent,
+      node: row.querySelector('.node').textContent,
+      text: row.textContent.toLowerCase().replaceAll('\u00a0', ' '),
+    }));
     const controls = form.elements;
     const filter = () => {
       const needle = controls.text.value.trim().toLowerCase();
       let shown = 0;
-      for (const { row, text } of rows) {
+      for (const { row, source, node, text } of rows) {
         const fits =
-          (controls.source.value === '' || row.dataset.source === controls.source.value) &&
-          (controls.node.value === '' || row.dataset.node === controls.node.value) &&
+          (controls.source.value === '' || source === controls.source.value) &&
+          (controls.node.value === '' || node === controls.node.value) &&
           (controls.logs.checked || !row.classList.contains('log')) &&
           text.includes(needle);
         row.hidden = !fits;

@@ -11,7 +11,8 @@ import type { KeptFinding } from '../../../lab/results/cluster/twin-facts.ts';
 import { evidence } from '../../../lab/advice/finding-evidence.ts';
 import { confirmedFindings } from '../../../lab/advice/confirmed-findings.ts';
 import { harmSentences } from '../../../reports/run/harm-sentences.ts';
-import { findingLines } from '../../../reports/run/advice-lines.ts';
+import { terminalLines } from '../../../reports/document/terminal.ts';
+import { auditSection } from '../../../reports/run/sections/advice.ts';
 import { splitBrainAdvice } from '../../../lab/advice/split-brain.ts';
 
 const real = (name: string): RunRecord =>
@@ -445,7 +446,8 @@ describe('a finding of the audit', () => {
       { id: 'fails-back', set: ['autoFailback=off'] },
       { id: 'no-fencing', set: ['a=b'] },
     );
-    expect(findingLines(confirmedFindings(record), 60)).to.deep.equal([
+    expect(terminalLines(auditSection(record), { colour: false, width: 60 })).to.deep.equal([
+      'What the audit predicted',
       'crm.txt:7  fails-back: It is so.',
       '           Change it.',
       "           Try it: lab scenario /a/scenario.yaml --stack '/my cluster' --set deadtime=5 --set autoFailback=off --seed 7",

@@ -4,7 +4,7 @@ import { savingsOf, phasesWithoutAdvice } from '../../../lab/advice/savings.ts';
 import { recordWithOpenStall } from '../../fixtures/bad-records.ts';
 import { keptRecord, parseRecord } from '../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
-import { setOptions } from '../../../reports/run/advice-lines.ts';
+import { setOptions } from '../../../reports/run/advice-words.ts';
 
 const kept = (name: Parameters<typeof keptRecord>[0]): RunRecord => parseRecord(keptRecord(name), name);
 const listed = (record: RunRecord): [string | null, number | null][] =>

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { meanOf, measures, readSeries, type SmallRecord } from '../../../bench/advice/series.ts';
 import { trials, type Trial } from '../../../lab/advice/trials.ts';
 import { savingsOf } from '../../../lab/advice/savings.ts';
-import { testedOnSentence, gainInWords } from '../../../reports/run/advice-lines.ts';
+import { testedOnSentence, gainInWords } from '../../../reports/run/advice-words.ts';
 import { newValue } from '../../../lab/results/advice.ts';
 import { figureFor, type SavedRange, inWholeSeconds } from '../../../lab/advice/saving.ts';
 

@@ -303,7 +303,7 @@ describe('lab hunt --merge', () => {
       const read = (name: string) =>
         readFileSync(join(cwd, /Report: (.*)\//.exec(stdout)?.[1] ?? '', name), 'utf8');
       expect(read('finding-1.yaml')).to.include('{ wait: 5, do: power-off, on: active }');
-      expect(read('report.html')).to.include('<li>5 s later, the first server loses power</li>');
+      expect(read('report.html')).to.include('<li>5\u00a0s later, the first server loses power</li>');
       expect(read('junit.xml')).to.include('<failure type="lost-writes"');
       expect(code).to.equal(1);
     }));

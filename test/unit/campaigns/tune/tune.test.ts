@@ -1,8 +1,7 @@
 import { expect } from 'chai';
 import type { CheckResult } from '../../../../lab/results/record.ts';
 import { Tuning, worstCrash } from '../../../../lab/results/tuning.ts';
-import { renderTuningHtml } from '../../../../reports/tuning/html.ts';
-import { renderTuning } from '../../../../reports/tuning/text.ts';
+import { renderTuning, renderTuningHtml } from '../../../../reports/tuning/document.ts';
 import { expectGolden } from '../../../golden.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { failing, portblock, remedy, tuneModel, type World } from './model.ts';

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { renderRunsJunit, renderRunsMarkdown } from '../../../../reports/runs/for-ci.ts';
-import { renderRunsHtml } from '../../../../reports/runs/html.ts';
+import { renderRunsHtml, renderRunsMarkdown } from '../../../../reports/runs/document.ts';
+import { renderRunsJunit } from '../../../../reports/runs/for-ci.ts';
 import { keepSharded, keepWhole, nightOf } from '../../../fixtures/night-folders.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { inFolder, runLab } from '../run-lab.ts';

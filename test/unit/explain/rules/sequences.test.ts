@@ -152,9 +152,9 @@ describe('a stall after a monitor of Pacemaker failed', () => {
   });
 
   it('looks for no cause of a write of 4 ms afterwards', () => {
-    expect(
-      renderExplanation(explain(recordOf('restart-in-place')), { colour: false, width: 100 }),
-    ).not.to.contain('4 ms');
+    expect(renderExplanation(recordOf('restart-in-place'), { colour: false, width: 100 })).not.to.contain(
+      '4 ms',
+    );
   });
 
   it('has no advice on the page or in JSON for that write', () => {

@@ -1,10 +1,8 @@
 import { expect } from 'chai';
 import { renderNightCsv } from '../../../../reports/night/csv.ts';
 import { NightDocument, renderNightJson } from '../../../../reports/night/json.ts';
-import { renderNightMarkdown } from '../../../../reports/night/markdown.ts';
-import { renderNightText } from '../../../../reports/night/text.ts';
+import { renderNightMarkdown, renderNightText } from '../../../../reports/night/document.ts';
 import { field } from '../../../../reports/shared/csv.ts';
-import { escapeMarkdown } from '../../../../reports/shared/markdown.ts';
 import { exampleNight, hostile, nightReport, poisonedNight } from '../../../fixtures/night.ts';
 import { expectGolden } from '../../../golden.ts';
 
@@ -127,17 +125,6 @@ describe('JSON of a night', () => {
 describe('Markdown of a night', () => {
   it('reads like the golden file', () => {
     expectGolden('night/summary.md.txt', renderNightMarkdown(exampleNight()));
-  });
-
-  it('keeps what a guest said from being Markdown, HTML, a mention or a link', () => {
-    const written = escapeMarkdown(hostile);
-    expect(written).not.to.match(/[<>]|(?<!\\)[`|[\]()*_~!$]/);
-    expect(written).not.to.match(/@\w|#\d|:\/\/|\n/);
-    expect(escapeMarkdown('www.example.org GH-12 https://x')).not.to.match(/www\.|GH-|:\/\//);
-    expect(escapeMarkdown('- x')).to.equal('\\- x');
-    expect(escapeMarkdown('1. x')).to.equal('\\1. x');
-    expect(escapeMarkdown('a `b` | *c*')).to.equal('a \\`b\\` \\| \\*c\\*');
-    expect(escapeMarkdown('&lt;b&gt;')).to.equal('&amp;lt;b&amp;gt;');
   });
 
   it('has rows of as many cells as the head, whatever is in them', () => {

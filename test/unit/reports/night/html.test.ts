@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { renderNightHtml } from '../../../../reports/night/html.ts';
+import { renderNightHtml } from '../../../../reports/night/document.ts';
 import { nightStyle } from '../../../../reports/night/page/style.ts';
 import { style } from '../../../../reports/shared/html-style.ts';
 import { exampleNight, largeNight, nightReport, poisonedNight } from '../../../fixtures/night.ts';

@@ -1,11 +1,9 @@
 import { expect } from 'chai';
 import type { KnownFailure } from '../../../../lab/results/nights/known-failure.ts';
 import { renderNightCsv } from '../../../../reports/night/csv.ts';
-import { renderNightHtml } from '../../../../reports/night/html.ts';
+import { renderNightHtml, renderNightMarkdown, renderNightText } from '../../../../reports/night/document.ts';
 import { NightDocument, renderNightJson } from '../../../../reports/night/json.ts';
 import { renderNightJunit } from '../../../../reports/night/junit.ts';
-import { renderNightMarkdown } from '../../../../reports/night/markdown.ts';
-import { renderNightText } from '../../../../reports/night/text.ts';
 import { nightReport, type CellPlan } from '../../../fixtures/night.ts';
 
 const loss: KnownFailure = {
@@ -38,7 +36,7 @@ describe('known failures in the reports of a night', () => {
   });
 
   it('come before the matrix in Markdown', () => {
-    expect(renderNightMarkdown(report).split('\n\n').slice(2, 5)).to.deep.equal([
+    expect(renderNightMarkdown(report).split('\n\n').slice(3, 6)).to.deep.equal([
       '### Known failures',
       '- **s/cut**: 9 writes lost; locks failed\n- **s/halt**: locks failed',
       '### Stacks and scenarios',
@@ -47,10 +45,10 @@ describe('known failures in the reports of a night', () => {
 
   it('come before the matrix on the page, which folds a long list', () => {
     const [top] = renderNightHtml(report).split('<h2 id="matrix"');
-    expect(top).to.contain('<li><a href="#cell-2">s/cut</a>: 9 writes lost; locks failed</li>');
+    expect(top).to.contain('<li><a href="#cell-2"><b>s/cut</b></a>: 9 writes lost; locks failed</li>');
     expect(top).not.to.contain('<details>');
     const many = nightReport({ cells: Array.from({ length: 10 }, (_, i) => cell(`cut-${i}`, loss)) });
-    expect(renderNightHtml(many)).to.contain('<details><summary>2 more cells</summary>');
+    expect(renderNightHtml(many)).to.contain('<details><summary><h3>2 more cells</h3></summary>');
   });
 
   it('are properties of the suite in JUnit, and fail no test', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { RunRecord } from '../../../../lab/results/record.ts';
-import { renderRepeats } from '../../../../reports/repeats/text.ts';
+import { renderRepeats } from '../../../../reports/repeats/document.ts';
 import { summariseRepeats } from '../../../../reports/repeats/repeats.ts';
 import { brokenRecord, recordOverBudget, recordWithOpenStall } from '../../../fixtures/bad-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';

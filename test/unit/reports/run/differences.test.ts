@@ -1,15 +1,18 @@
 import { expect } from 'chai';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { recordOf } from '../../../../lab/store/read-record.ts';
-import { differenceLines, inspectionViewsOf } from '../../../../reports/run/differences.ts';
-import { screenOf } from '../../../../reports/shared/terminal-text.ts';
+import { inspectionViewsOf } from '../../../../reports/run/differences.ts';
+import { differenceSection } from '../../../../reports/run/sections/story.ts';
+import { terminalLines } from '../../../../reports/document/terminal.ts';
 import { afterMove, client, inspectedRun, standby, type Changes } from '../../../fixtures/inspected-run.ts';
 
 const title = 'What differs from the healthy cluster, 0:30.000 into the run';
 
 function linesFor(changes: Changes, maxRows?: number): string[] {
   const views = inspectionViewsOf(inspectedRun({ outages: [afterMove(changes)] }));
-  return views.flatMap((view) => differenceLines(view, screenOf({ colour: false, width: 64 }), maxRows));
+  return views.flatMap((view) =>
+    terminalLines(differenceSection(view, maxRows), { colour: false, width: 64 }),
+  );
 }
 
 const changes = {

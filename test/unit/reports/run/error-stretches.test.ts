@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { ClientResult } from '../../../../lab/results/record.ts';
-import { errorStretchesOf } from '../../../../reports/run/html/facts.ts';
+import { errorStretchesOf } from '../../../../reports/run/sections/clients.ts';
 
 /** Operations that ended at these times with this error, and one acknowledgement at 20 s. */
 function client(...failed: [endMs: number, error: string][]): Pick<ClientResult, 'samples'> {

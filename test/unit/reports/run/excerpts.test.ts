@@ -1,6 +1,8 @@
 import { expect } from 'chai';
 import { quotableScripts } from '../../../../provisioners/twin/machines/own-scripts.ts';
-import { excerptLines } from '../../../../reports/run/excerpts.ts';
+import { group } from '../../../../reports/document/blocks.ts';
+import { terminalLines } from '../../../../reports/document/terminal.ts';
+import { excerptsOf } from '../../../../reports/run/excerpts.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
 import { causes } from '../../../fixtures/gallery/causes.ts';
@@ -9,7 +11,7 @@ const layout = { colour: false, width: 100 };
 const scriptsOf = (files: Record<string, string>) =>
   quotableScripts(Object.entries(files).map(([file, text]) => ({ file, text, kind: 'verbatim' })));
 const excerpts = (name: string, files: Record<string, string>, most = 8) =>
-  excerptLines(galleryRun(name), scriptsOf(files), most, 100);
+  terminalLines(group(excerptsOf(galleryRun(name), scriptsOf(files), most, 100)), layout);
 const filler = (lines: number) => 'echo a line that has nothing to do with it\n'.repeat(lines);
 
 describe("excerpts of the user's files", () => {

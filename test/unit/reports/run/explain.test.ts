@@ -12,7 +12,7 @@ import { exampleRecord } from '../../../fixtures/record.ts';
 import { reportRecords } from '../../../fixtures/report-records.ts';
 import { expectGolden } from '../../../golden.ts';
 
-const text = (record: RunRecord, width = 100) => renderExplanation(explain(record), { colour: false, width });
+const text = (record: RunRecord, width = 100) => renderExplanation(record, { colour: false, width });
 
 /** The example record with its failover changed, and what is explained of it. */
 function failover(change: (window: Window) => Partial<Window>, more: Partial<RunRecord> = {}) {

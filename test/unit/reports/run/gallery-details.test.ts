@@ -26,7 +26,7 @@ describe('the report of a real failure', () => {
     'stuck-closing': 'sv02 keeps trying to close its old connection',
   }))
     it(`explains ${name} with "${words}"`, () => {
-      expect(renderExplanation(explain(galleryRun(name)), layout)).to.contain(words);
+      expect(renderExplanation(galleryRun(name), layout)).to.contain(words);
     });
 
   const reworded = (name: string, change: (text: string) => string) => {

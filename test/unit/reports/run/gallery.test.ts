@@ -10,7 +10,6 @@ import { phaseLabel } from '../../../../lab/results/phases.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { summaryOf } from '../../../../lab/results/summarise.ts';
 import { groupBy } from '../../../../lab/util/group-by.ts';
-import { explain } from '../../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
@@ -125,7 +124,7 @@ describe('the gallery of real failures', () => {
       const terminal = renderTerminal(record, layout);
       for (const words of shown) expect(terminal.replace(/\s+/g, ' ')).to.contain(words);
       expect(terminal.trimEnd().split('\n')).to.have.length.at.most(30);
-      const explained = record.windows.length === 0 ? '' : renderExplanation(explain(record), layout);
+      const explained = record.windows.length === 0 ? '' : renderExplanation(record, layout);
       for (const text of [terminal, explained])
         expect(text.replace(/\s+/g, ' '))
           .not.to.match(never)

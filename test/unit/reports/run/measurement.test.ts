@@ -43,7 +43,7 @@ describe('the report of a measurement of a real cluster', () => {
     it(`has the wording of its golden file: ${name}`, () => {
       const record = measured(name);
       expectGolden(`run/measurement/${name}.txt`, renderTerminal(record, layout));
-      const explained = renderExplanation(explain(record), { ...layout, evidence: true });
+      const explained = renderExplanation(record, { ...layout, evidence: true });
       expect(explained).to.not.match(/undefined|NaN|--set|were never active/);
     });
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { renderRunsCsv, renderRunsJunit, renderRunsMarkdown } from '../../../../reports/runs/for-ci.ts';
-import { renderRunsHtml } from '../../../../reports/runs/html.ts';
+import { renderRunsHtml, renderRunsMarkdown } from '../../../../reports/runs/document.ts';
+import { renderRunsCsv, renderRunsJunit } from '../../../../reports/runs/for-ci.ts';
 import type { ListedRun } from '../../../../reports/runs/listed-run.ts';
 import { brokenRecord, recordWithLoss } from '../../../fixtures/bad-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
+import { terminalLines } from '../../../../reports/document/terminal.ts';
 import { differingPhases } from '../../../../reports/sweep/differing-phases.ts';
-import { renderSweepHtml } from '../../../../reports/sweep/html.ts';
+import { renderSweep, renderSweepHtml } from '../../../../reports/sweep/document.ts';
 import { sweepOf } from '../../../../reports/sweep/sweep.ts';
-import { renderSweep } from '../../../../reports/sweep/text.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { sweptRun } from '../../../fixtures/sweep.ts';
 import { readPage } from '../run/page.ts';
@@ -16,7 +16,11 @@ function runWith(deadtime: number, lengths: Record<string, number | null>, chang
   return { ...run, windows: [{ ...failover, phases }, ...others] };
 }
 
-const tableOf = (...runs: RunRecord[]) => differingPhases(sweepOf(runs), 'failover', '-');
+/** Returns the cells of the table in a terminal, without its title. */
+function tableOf(...runs: RunRecord[]): string[][] {
+  const lines = terminalLines(differingPhases(sweepOf(runs), 'failover'), { colour: false, width: 120 });
+  return lines.slice(1).map((line) => line.split(/ {2,}/));
+}
 
 describe('the phases that differ in a sweep', () => {
   const absorbed = [
@@ -25,13 +29,11 @@ describe('the phases that differ in a sweep', () => {
   ];
 
   it('show that the retries of clients have absorbed a shorter timer', () => {
-    expect(tableOf(...absorbed)).to.deep.equal({
-      head: ['deadtime', 'detect failure', 'client retries'],
-      rows: [
-        ['2', '2.0 s', '10.2 s'],
-        ['8', '8.0 s', '3.3 s'],
-      ],
-    });
+    expect(tableOf(...absorbed)).to.deep.equal([
+      ['deadtime', 'detect failure', 'client retries'],
+      ['2', '2.0 s', '10.2 s'],
+      ['8', '8.0 s', '3.3 s'],
+    ]);
   });
 
   it('are on the terminal and on the page', () => {
@@ -45,11 +47,11 @@ describe('the phases that differ in a sweep', () => {
   it('are left out if no median differs by a second, whatever an unknown run shows', () => {
     const slowOnce = [2, 2.1, 9].map((detect) => runWith(2, { detect }));
     const unknown = runWith(9, { detect: 30 }, { verdict: 'unknown' });
-    expect(tableOf(...slowOnce, runWith(8, { detect: 3 }), unknown)).to.equal(undefined);
+    expect(tableOf(...slowOnce, runWith(8, { detect: 3 }), unknown)).to.deep.equal([]);
   });
 
   it('include a phase that only some combinations have', () => {
-    expect(tableOf(runWith(2, { detect: 2, fence: 5 }), runWith(8, { detect: 2 }))?.rows).to.deep.equal([
+    expect(tableOf(runWith(2, { detect: 2, fence: 5 }), runWith(8, { detect: 2 })).slice(1)).to.deep.equal([
       ['2', '5.0 s'],
       ['8', '-'],
     ]);
@@ -57,13 +59,13 @@ describe('the phases that differ in a sweep', () => {
 
   it('do not take a phase that was not observed for a short one', () => {
     const unobserved = runWith(8, { detect: null });
-    expect(tableOf(runWith(2, { detect: 2 }), unobserved)).to.equal(undefined);
-    const rows = tableOf(runWith(2, { detect: 2 }), unobserved, runWith(9, { detect: 9 }))?.rows;
-    expect(rows?.[1]).to.deep.equal(['8', 'not observed']);
+    expect(tableOf(runWith(2, { detect: 2 }), unobserved)).to.deep.equal([]);
+    const rows = tableOf(runWith(2, { detect: 2 }), unobserved, runWith(9, { detect: 9 }));
+    expect(rows[2]).to.deep.equal(['8', 'not observed']);
   });
 
   it('give a wait that never ended as a lower bound', () => {
-    const rows = tableOf(runWith(2, { detect: 2 }), runWith(8, { detect: 2, open: 60 }))?.rows;
-    expect(rows?.[1]).to.deep.equal(['8', '≥ 60.0 s']);
+    const rows = tableOf(runWith(2, { detect: 2 }), runWith(8, { detect: 2, open: 60 }));
+    expect(rows[2]).to.deep.equal(['8', '≥ 60.0 s']);
   });
 });

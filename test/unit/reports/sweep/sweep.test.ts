@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 import { UsageError } from '../../../../lab/util/errors.ts';
-import { renderSweepHtml } from '../../../../reports/sweep/html.ts';
-import { renderSweep } from '../../../../reports/sweep/text.ts';
+import { renderSweep, renderSweepHtml } from '../../../../reports/sweep/document.ts';
 import { sweepOf } from '../../../../reports/sweep/sweep.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { exampleSweep, sweptRun } from '../../../fixtures/sweep.ts';
@@ -103,7 +102,7 @@ describe('the page of a sweep', () => {
       );
     }
     const links = tags.filter((tag) => tag.name === 'a').map((tag) => tag.attributes['href']);
-    expect(links).to.include('c2/report.html');
+    expect(links).to.include('./c2/report.html');
     for (const link of links) expect(link).not.to.match(/^[a-z]+:|^\/\/|\.\./i);
   });
 
