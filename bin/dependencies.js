@@ -43,7 +43,7 @@ export async function ensureDependencies(packageFolder, { withDevelopment }) {
 }
 
 /** Why an install is due; undefined when all packages are there in the versions of package-lock.json. */
-export function reasonToInstall(packageFolder, withDevelopment) {
+function reasonToInstall(packageFolder, withDevelopment) {
   const wanted = readPackages(join(packageFolder, 'package-lock.json'));
   if (wanted === undefined) return undefined;
   const modules = join(packageFolder, 'node_modules');

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { UsageError } from '../util/errors.ts';
 import { didYouMean } from '../util/input/did-you-mean.ts';
 import { oneOf, strictShape } from '../util/input/strict-schema.ts';
+import { commonPrefix } from '../util/ipv4.ts';
 
 const name = z
   .string()
@@ -108,7 +109,10 @@ export const Topology = strictShape({
     }
     if (address === undefined) return;
     const at = [...path, 'address'];
-    if (prefixOf(address) !== prefixOf(range) || !sameNetwork(address, range))
+    if (
+      prefixOf(address) !== prefixOf(range) ||
+      commonPrefix([address, range].map(addressOf)) < prefixOf(range)
+    )
       complain(at, `${address} is not in ${network}, which is ${range}`);
     const taken = addressOwners.get(addressOf(address));
     if (taken !== undefined) complain(at, `${addressOf(address)} is already the address of ${taken}`);
@@ -225,15 +229,4 @@ function isCidr(value: string): boolean {
   const prefix = prefixOf(value);
   const octets = addressOf(value).split('.');
   return prefix >= 1 && prefix <= 32 && octets.every((octet) => Number(octet) <= 255);
-}
-
-function sameNetwork(a: string, b: string): boolean {
-  const shift = 32 - prefixOf(b);
-  return bitsOf(a) >>> shift === bitsOf(b) >>> shift;
-}
-
-function bitsOf(value: string): number {
-  return addressOf(value)
-    .split('.')
-    .reduce((bits, octet) => ((bits << 8) | Number(octet)) >>> 0, 0);
 }

@@ -30,7 +30,7 @@ const neverConfiguration =
   /\/(?:authkeys?|debian\.cnf|readme[^/]*|shellfuncs|harc|messages|syslog|ha-log|ha-debug)$|\/rc\.d\/|\.(?:md|html|log|key|pem|deb|ts|raw|sig|bak|old|orig|example|dpkg-\w+|rpm\w*)$|~$|\/\.[^/]*$/;
 
 /** Matches the folders of other programs, whose files are often named after a package, e.g. drbd.conf. */
-export const ofOtherProgram =
+const ofOtherProgram =
   /\/(?:modules-load|modprobe|depmod|sysctl|tmpfiles|sysusers|logrotate|rsyslog|cron|sudoers|limits|dracut\.conf|ld\.so\.conf|[^/]+\.service)\.d\/[^/]+$|\/etc\/(?:init|dbus-1\/system\.d)\/[^/]+$/;
 
 /**

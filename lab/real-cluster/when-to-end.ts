@@ -33,7 +33,7 @@ export const quietMs = {
 };
 
 /** A measurement with a command gives up on blocked clients after this time, or after twice the limit. */
-export const longestBlockMs = 600_000;
+const longestBlockMs = 600_000;
 
 export function reasonToEnd(situation: Situation): EndReason | undefined {
   const { nowMs, beganMs, forMs, command, blockedSinceMs, maxStallMs = 0 } = situation;

@@ -4,7 +4,7 @@ import { addressOf, prefixOf, type Nic, type Node, type Topology } from '../mach
 import { safeName } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyString } from './ruby.ts';
-import { ipv4Text } from '../machines/fabric/frame.ts';
+import { ipv4Text } from '../util/ipv4.ts';
 
 /**
  * Ruby expressions for the settings that users choose when Vagrant runs. Only a standalone Vagrantfile has

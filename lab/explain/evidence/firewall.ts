@@ -1,3 +1,5 @@
+import { commonPrefix } from '../../util/ipv4.ts';
+
 /** A packet, as far as a firewall rule may ask about it. */
 export interface Packet {
   direction: 'input' | 'output';
@@ -99,9 +101,5 @@ export const isNetwork = (text: string): boolean => /^\d+(?:\.\d+){3}(?:\/\d+)?$
 
 export function isInNetwork(address: string, network: string): boolean {
   const [base = '', prefixLength = '32'] = network.split('/');
-  const blockOf = (text: string): number => {
-    const value = text.split('.').reduce((total, part) => 256 * total + Number(part), 0);
-    return Math.floor(value / 2 ** (32 - Number(prefixLength)));
-  };
-  return isNetwork(address) && isNetwork(network) && blockOf(address) === blockOf(base);
+  return isNetwork(address) && isNetwork(network) && commonPrefix([address, base]) >= Number(prefixLength);
 }

@@ -32,7 +32,7 @@ import type { Advice } from '../../results/advice.ts';
  * An action that takes this long counts as trouble even if it succeeds. Not even emulated machines are
  * normally this slow.
  */
-export const verySlowMs = 30_000;
+const verySlowMs = 30_000;
 
 const actionsDuring = (stall: Stall): Action[] =>
   actionsOf(stall).filter(({ fromMs, toMs }) => toMs >= stall.startMs && fromMs <= stall.endMs);

@@ -1,14 +1,6 @@
 import type { NetworkEvent, NetworkEventFilter } from './network-event.ts';
-import {
-  etherType,
-  ipv4Number,
-  ipv4Source,
-  ipv4Text,
-  macText,
-  payloadOf,
-  readArp,
-  readTcp,
-} from './frame.ts';
+import { etherType, ipv4Source, macText, payloadOf, readArp, readTcp } from './frame.ts';
+import { ipv4Number, ipv4Text } from '../../util/ipv4.ts';
 
 /**
  * Once the peer has been silent this long, every TCP segment with data is reported, as a sign that its sender

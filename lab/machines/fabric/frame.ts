@@ -2,6 +2,7 @@
  * Parsers for Ethernet, ARP, IPv4 and TCP headers. `start`, `at` and `end` are offsets in the buffer; nothing
  * is read past `end`.
  */
+import { ipv4Text } from '../../util/ipv4.ts';
 
 export interface Arp {
   operation: 'request' | 'reply';
@@ -80,14 +81,6 @@ export function readTcp(frame: Buffer, at: number, end: number, port: number): T
     payloadBytes: Math.max(0, packetEnd - headersEnd),
     sequence: frame.readUInt32BE(tcp + 4),
   };
-}
-
-export function ipv4Text(address: number): string {
-  return [24, 16, 8, 0].map((shift) => String((address >>> shift) & 0xff)).join('.');
-}
-
-export function ipv4Number(text: string): number {
-  return text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 }
 
 export function macText(frame: Buffer, at: number): string {

@@ -5,7 +5,7 @@ import { expandHereDocument, expandWhole, expandWord } from './expand.ts';
 import { runsIn, type State } from './state.ts';
 import { unwrapped } from './wrappers.ts';
 
-export const unknownInput: Input = { lines: undefined, isHereDocument: false };
+const unknownInput: Input = { lines: undefined, isHereDocument: false };
 
 /** Expands the words and redirections of a command. */
 export function expandCommand(node: Command, state: State): ShellCommand {

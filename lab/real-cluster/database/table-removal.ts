@@ -48,10 +48,7 @@ const onPrimary = 'Drop it there if that server becomes a primary again; never o
 const onReplica = 'lab drops nothing on a replica; it goes when the drop on the primary arrives there.';
 
 /** Says where the table may be left, and what to do about it. */
-export function leftoverSentences(
-  table: string,
-  places: readonly { name: string; word: string }[],
-): string[] {
+function leftoverSentences(table: string, places: readonly { name: string; word: string }[]): string[] {
   const left = places.filter(({ word }) => word !== 'gone');
   return [...groupBy(left, ({ word }) => word)].map(([word, group]) => {
     const names = [...new Set(group.map(({ name }) => name))].join(' and ');

@@ -14,7 +14,7 @@ export function confirmedTakeovers(record: Pick<RunRecord, 'measurement'>): Seen
   return [record.measurement?.takeovers ?? [], ...ofDatabases].find((each) => each.length > 0) ?? [];
 }
 
-export function takeoversAmong(answering: readonly AnsweringServer[]): SeenTakeover[] {
+function takeoversAmong(answering: readonly AnsweringServer[]): SeenTakeover[] {
   return answering.flatMap((to, n) => {
     const from = answering[n - 1];
     if (from === undefined || to.change !== 'takeover') return [];

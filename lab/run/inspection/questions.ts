@@ -170,7 +170,7 @@ function linkOf(line: string): string[] {
  * `chain web: tcp dport 80 drop`, `ip6 input: tcp dport 80 drop`. A small set is replaced with its elements.
  * Legacy iptables keeps its own notation.
  */
-export function firewallRules(lines: readonly string[]): string[] {
+function firewallRules(lines: readonly string[]): string[] {
   const rules: string[] = [];
   let family = '';
   let chain = '';

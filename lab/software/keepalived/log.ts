@@ -5,7 +5,7 @@ import type { Wording } from '../wording.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /** The programs whose lines `parseKeepalivedLine` reads. */
-export const keepalivedPrograms = /^Keepalived/;
+const keepalivedPrograms = /^Keepalived/;
 
 /** Parses a line of syslog. Every line of keepalived becomes an event. */
 export function parseKeepalivedLine(line: string): MonitorEvent<EventKind> | undefined {

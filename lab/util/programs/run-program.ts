@@ -124,7 +124,7 @@ function endInWords(status: number | undefined, signal = 'a signal'): string {
  * Stops the children of a process. On Windows and macOS, `vagrant` is only a launcher, and its Ruby child
  * would keep running.
  */
-export function killChildren(pid: string, signal = 'TERM'): void {
+function killChildren(pid: string, signal = 'TERM'): void {
   const options = { reject: false, timeout: 10_000 };
   if (process.platform === 'win32') execaSync('taskkill', ['/T', '/F', '/PID', pid], options);
   if (process.platform === 'darwin') execaSync('pkill', [`-${signal}`, '-P', pid], options);

@@ -1,13 +1,9 @@
 import { isIPv4 } from 'node:net';
-import { ipv4Number, ipv4Text } from '../../../lab/machines/fabric/frame.ts';
+import { commonPrefix, ipv4Number, ipv4Text } from '../../../lab/util/ipv4.ts';
 
 /** Returns the nth address of a network; 0 is the network itself. */
 export function nthAddress(address: string, prefix: number, n: number): string {
   return ipv4Text(ipv4Number(address) - (ipv4Number(address) % 2 ** (32 - prefix)) + n);
-}
-
-export function commonPrefix([first = '', ...others]: readonly string[]): number {
-  return Math.min(32, ...others.map((other) => Math.clz32(ipv4Number(first) ^ ipv4Number(other))));
 }
 
 /** Returns the prefix length for a netmask that is written as 24 or as 255.255.255.0. */

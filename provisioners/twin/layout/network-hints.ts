@@ -6,7 +6,8 @@ import { managerOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { unreadable, valueOf, type Place } from '../../../lab/own-cluster/source.ts';
 import { resolved } from '../basics/hosts-file.ts';
 import { NoTwinError, type Input } from '../basics/input.ts';
-import { commonPrefix, prefixOfMask } from '../basics/ipv4.ts';
+import { commonPrefix } from '../../../lab/util/ipv4.ts';
+import { prefixOfMask } from '../basics/ipv4.ts';
 import { reservedCardName } from './network-cards.ts';
 import type { Servers } from './servers.ts';
 

@@ -15,7 +15,8 @@ import { mountOptionsSetting } from '../../parts/nfs/nfs-settings.ts';
 import { nfsClients } from '../../parts/nfs/service.ts';
 import { resolved } from '../basics/hosts-file.ts';
 import { NoTwinError } from '../basics/input.ts';
-import { commonPrefix, prefixOfMask, takeAddress } from '../basics/ipv4.ts';
+import { commonPrefix } from '../../../lab/util/ipv4.ts';
+import { prefixOfMask, takeAddress } from '../basics/ipv4.ts';
 import type { Layout } from '../layout/layout.ts';
 import type { Client } from '../basics/client.ts';
 import {

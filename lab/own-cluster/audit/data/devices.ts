@@ -31,7 +31,7 @@ export function drbdResourceName(configuration: Configuration, device = ''): str
   return owner?.name ?? /^\/dev\/drbd\/by-res\/([^/]+)/.exec(device)?.[1];
 }
 
-export function backingDisksOf({ hosts }: DrbdResource): string[] {
+function backingDisksOf({ hosts }: DrbdResource): string[] {
   return hosts.flatMap(({ volumes }) => volumes.map(({ disk }) => disk));
 }
 

@@ -4,6 +4,7 @@ import { isIPv4 } from 'node:net';
 import { isDiscarded, obstacleBetween } from './adverts.ts';
 import { syncedWith, withAddress, withSameId, type Router } from './routers.ts';
 import { ownerPriority, type Tracked } from './tracking.ts';
+import { ipv4Number } from '../../../util/ipv4.ts';
 
 /** Something that can fail. The `name` of a server is that of the server. */
 export interface Part {
@@ -27,7 +28,7 @@ const maxStates = 5000;
 /** The election may go on for ever, or has too many states to search. */
 export class UndecidedError extends Error {}
 
-export function isPart(part: Part, server: string, { kind, name }: Pick<Part, 'kind' | 'name'>): boolean {
+function isPart(part: Part, server: string, { kind, name }: Pick<Part, 'kind' | 'name'>): boolean {
   return part.server === server && part.kind === kind && part.name === name;
 }
 
@@ -111,7 +112,7 @@ function canDisplace(rival: Router, master: Router, failed: readonly Part[]): bo
 }
 
 function numberOf(address = ''): number | undefined {
-  return isIPv4(address) ? address.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0) : undefined;
+  return isIPv4(address) ? ipv4Number(address) : undefined;
 }
 
 /**

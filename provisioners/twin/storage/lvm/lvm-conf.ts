@@ -32,7 +32,7 @@ export function settingNamed(settings: readonly LvmSetting[], name: string): Lvm
 
 const token = /"(?:[^"\\]|\\.)*"|'[^']*'|[{}[\]=]|[^\s"'{}[\]=,]+/g;
 
-export function readLvmConf(source: Source): LvmSetting[] {
+function readLvmConf(source: Source): LvmSetting[] {
   const tokens = statementsOf(source).flatMap(({ text, at }) =>
     (text.match(token) ?? []).map((word) => ({ word, at })),
   );
