@@ -87,8 +87,6 @@ function runnerIn(free: string[]): (steps: Step[]) => Promise<Outcome> {
     return outcome;
   };
   return (steps) => {
-    const outcome = known.get(JSON.stringify(steps)) ?? measure(steps);
-    known.set(JSON.stringify(steps), outcome);
-    return outcome;
+    return known.getOrInsertComputed(JSON.stringify(steps), () => measure(steps));
   };
 }

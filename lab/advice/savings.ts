@@ -5,7 +5,6 @@ import { sum } from '../results/figures.ts';
 import { phaseLabel } from '../results/phases.ts';
 import { hasLoss, type Losses, type RunRecord, type Window } from '../results/record.ts';
 import { addressLast } from '../software/pacemaker/advice.ts';
-import { groupBy } from '../util/group-by.ts';
 import { lockSavings } from './lock-savings.ts';
 import { unknownSaving, type Saving } from './saving.ts';
 import { phaseSavings, phasesOf } from './stall-savings.ts';
@@ -28,7 +27,7 @@ export function savingsOf(record: AdviceInput): Saving[] {
     ...fewerErrors(record),
   ];
   const sameChange = ({ advice, phase }: Saving): string => advice.set?.join() ?? `${phase} ${advice.change}`;
-  return [...groupBy(all, sameChange).values()]
+  return [...Map.groupBy(all, sameChange).values()]
     .map((savings) => withLines(savings.reduce(merged), record))
     .sort((a, b) => (b.savesSeconds ?? 0) - (a.savesSeconds ?? 0) || b.savesLockSeconds - a.savesLockSeconds);
 }

@@ -1,5 +1,4 @@
 import { messageOf } from '../util/errors.ts';
-import { groupBy } from '../util/group-by.ts';
 import type { Cell } from '../stack/settings-grid.ts';
 import type { Progress } from '../util/progress.ts';
 import type { RunRecord } from '../results/record.ts';
@@ -49,7 +48,7 @@ interface SweepTask {
  */
 export async function runSweep(work: SweepWork, progress: Progress, signal: AbortSignal): Promise<boolean> {
   const { cells, repeat, seed, jobs, labKeyOf = ({ at }: Cell) => namedValues(at) } = work;
-  const labs = [...groupBy(cells, labKeyOf).values()].map((sharing): SweptLab => ({
+  const labs = [...Map.groupBy(cells, labKeyOf).values()].map((sharing): SweptLab => ({
     cells: sharing,
     runsLeft: sharing.length * repeat,
     state: 'new',

@@ -2,7 +2,6 @@ import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import { isOwnClient, machineOf } from '../results/clients/own-client.ts';
 import type { ClientResult, RunRecord, Load } from '../results/record.ts';
 import { inSeconds, sum } from '../results/figures.ts';
-import { groupBy } from '../util/group-by.ts';
 
 /** The largest acceptable uncertainty of a clock, given that phases are reported in tenths of a second. */
 const clockLimitMs = 50;
@@ -136,7 +135,7 @@ function standstills({ late }: Load, period: Period): string[] {
 
 function starvation({ late }: Load, period: Period): string[] {
   const length = period.toMs - period.fromMs;
-  return [...groupBy(late, (wake) => wake.of)].flatMap(([machine, wakes]) => {
+  return [...Map.groupBy(late, (wake) => wake.of)].flatMap(([machine, wakes]) => {
     const lost = sum(wakes.map((wake) => delayWithin(wake, period)));
     return lost > standstillLimitMs && lost > starvedShareLimit * length
       ? [`${machine} waited for CPU time for ${inSeconds(lost)} of ${inSeconds(length)} (${period.when})`]

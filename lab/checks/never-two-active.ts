@@ -2,7 +2,7 @@ import type { Check } from '../check.ts';
 import { overlapsOf, overlapToleranceMs as toleranceMs, type Overlap } from '../results/cluster/overlaps.ts';
 import type { HoldingPeriod } from '../results/record.ts';
 import { inSeconds } from '../results/figures.ts';
-import { groupBy } from '../util/group-by.ts';
+import { distinctBy } from '../util/distinct-by.ts';
 import { unseenRoles } from './parts/unseen-roles.ts';
 
 /** Exported for users' own checks. */
@@ -53,7 +53,7 @@ export const neverTwoActive: Check = {
 /** Returns the longest overlap for each resource, longest first. */
 function longestOfEach(overlaps: readonly Overlap[]): Overlap[] {
   const sorted = [...overlaps].sort((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs));
-  return [...groupBy(sorted, nameOf).values()].map(([longest]) => longest);
+  return distinctBy(sorted, nameOf);
 }
 
 function describeOverlap(overlap: Overlap): string {
@@ -74,7 +74,7 @@ function nameOf({ of: kind, subject }: Pick<HoldingPeriod, 'of' | 'subject'>): s
 function holdersOf(kind: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): string[] {
   const held = periods.filter((period) => period.of === kind);
   if (held.length === 0) return [`it was not recorded who ${resources[kind].verb} ${resources[kind].noun}`];
-  return [...groupBy(held, nameOf)].map(
+  return [...Map.groupBy(held, nameOf)].map(
     ([name, all]) => `${all.map(({ node }) => node).join(', then ')} ${resources[kind].verb} ${name}`,
   );
 }

@@ -6,7 +6,6 @@ import {
   whyUnchecked,
 } from '../results/clients/missing-writes.ts';
 import { writesData, type ClientResult, type ReadBack } from '../results/record.ts';
-import { groupBy } from '../util/group-by.ts';
 
 /**
  * Checks that every acknowledged write was intact wherever it was read back: by other clients, or from the
@@ -38,7 +37,7 @@ function judgeClient(client: ClientResult): Judgement {
     message: `${name} had ${acknowledged} writes acknowledged: ${found}`,
   });
   if (incomplete.length > 0) {
-    const places = [...groupBy(incomplete, lossInWords)].map(
+    const places = [...Map.groupBy(incomplete, lossInWords)].map(
       ([loss, readBacks]) => `${loss} according to ${readersOf(readBacks)}`,
     );
     return failure(places.join('; ') + outdatedReplicasNote(client));

@@ -8,7 +8,6 @@ import {
   type Gap,
 } from '../results/clients/stalls-outside-windows.ts';
 import type { Period } from '../results/events/timeline.ts';
-import { groupBy } from '../util/group-by.ts';
 import { divideStall, type Cause, type DividedStall } from './divide-stall.ts';
 import { othersWrite } from './evidence/attempts.ts';
 import { before, longWaitMs } from './evidence/events.ts';
@@ -55,9 +54,9 @@ const cache = new WeakMap<RunRecord, Outage[]>();
 
 /** Returns the outages of a run in order of time. */
 export function outagesOf(record: RunRecord): Outage[] {
-  const outages = cache.get(record) ?? longestGaps(record).map((gap, _, all) => outageOf(gap, all, record));
-  cache.set(record, outages);
-  return outages;
+  return cache.getOrInsertComputed(record, () =>
+    longestGaps(record).map((gap, _, all) => outageOf(gap, all, record)),
+  );
 }
 
 /** Returns the outage that takes most of a time range. */
@@ -152,7 +151,7 @@ function mainCausesOf({ parts, origin }: DividedStall, time: Period): Cause[] {
   const claimed = parts.flatMap(({ claim, fromMs, toMs }) =>
     claim?.because === undefined ? [] : { claim, ms: overlapMs(time, fromMs, toMs) },
   );
-  const main = [...groupBy(claimed, ({ claim }) => causeKey(claim)).values()]
+  const main = [...Map.groupBy(claimed, ({ claim }) => causeKey(claim)).values()]
     .filter((same) => sum(same.map(({ ms }) => ms)) > mainShare * (time.endMs - time.startMs))
     .flatMap((same) => highest(same, ({ ms }) => ms)?.claim ?? []);
   const isOriginTold = origin === undefined || main.some(({ id }) => id === origin.id);

@@ -4,7 +4,6 @@ import { finalRepairMs, stallsUntilRepair } from '../results/clients/final-repai
 import { isCrash, type FaultEffects } from '../results/events/fault-effects.ts';
 import type { TimelineEvent } from '../results/events/timeline.ts';
 import { maxStallIn, type RunRecord } from '../results/record.ts';
-import { groupBy } from '../util/group-by.ts';
 import { outagesOf } from './outages.ts';
 
 /**
@@ -23,7 +22,7 @@ function standInsUsed(record: RunRecord): Proviso[] {
     );
     return reliance === undefined ? [] : { ...reliance, file, line };
   });
-  return [...groupBy(used, ({ what }) => what)].map(([what, same]) => {
+  return [...Map.groupBy(used, ({ what }) => what)].map(([what, same]) => {
     const replaced = [...new Set(same.flatMap(({ instead }) => instead ?? []))];
     const text = replaced.length === 0 ? what : `${what} in place of ${inShort(replaced)}`;
     return { of: 'stand-in', text, file: same[0].file, line: same[0].line };

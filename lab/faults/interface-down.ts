@@ -18,9 +18,7 @@ export function interfaceDown(nic: string, limits?: FaultTimeLimits): Fault {
     // `nic` may be the provider's name for the card or the guest's. If the card is in a bond, the whole bond
     // goes down.
     const nameInGuest = bond?.name ?? guestNicName(topology, node, providerNicName(topology, node, nic));
-    const fault = byNode.get(node) ?? faultForInterface(nameInGuest, limits);
-    byNode.set(node, fault);
-    return fault;
+    return byNode.getOrInsertComputed(node, () => faultForInterface(nameInGuest, limits));
   };
   return {
     ...faultForInterface(nic, limits),

@@ -4,7 +4,6 @@ import type { Resource, Parent, ResourceLine } from './model/resource.ts';
 import { startsPacemaker } from './model/heartbeat.ts';
 import type { Export } from './model/nfs.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from './source.ts';
-import { groupBy } from '../util/group-by.ts';
 import { memoised } from '../util/memoised.ts';
 import { attribute, descendantsOf, type Element } from '../util/xml/element.ts';
 import type { DrbdResource } from './model/drbd.ts';
@@ -202,7 +201,7 @@ export function movingWith(configuration: Configuration, resource: Resource): Re
 }
 
 const colocationsByFollower = memoised(({ cib }: Configuration) =>
-  groupBy(
+  Map.groupBy(
     (cib?.constraints ?? []).filter(({ kind }) => kind === 'colocation'),
     ({ follower }) => follower,
   ),
@@ -286,7 +285,7 @@ export const locationsOf = memoised(({ cib }: Configuration): readonly Element[]
 /** Returns the location constraints that name each resource, or its group or clone. */
 export const locationsByResource = memoised(
   (configuration: Configuration): ReadonlyMap<Resource, Element[]> => {
-    const byId = groupBy(locationsOf(configuration), (each) => attribute(each, 'rsc'));
+    const byId = Map.groupBy(locationsOf(configuration), (each) => attribute(each, 'rsc'));
     return new Map(
       resourcesOf(configuration).map((each) => [
         each,

@@ -1,4 +1,3 @@
-import { groupBy } from '../util/group-by.ts';
 import { withoutSecrets } from '../util/text/secrets.ts';
 import { withDetails } from './event-details.ts';
 import { templateOf, withoutNumbers } from './log-lines.ts';
@@ -104,7 +103,7 @@ function clockOffsets(
   events: readonly TimelineEvent[],
   timeBeforeRun: (line: LogLine) => number | undefined,
 ): (line: LogLine) => number {
-  const linesByKey = groupBy(lines, keyOf);
+  const linesByKey = Map.groupBy(lines, keyOf);
   const pairs = events.map((event) =>
     (linesByKey.get(keyOf(event)) ?? [])
       .slice(-10)
@@ -113,7 +112,7 @@ function clockOffsets(
   // An event may match several log lines with the same text, so pick the offset that most matches agree on,
   // to 100 ms.
   const bucketOf = ({ offsetMs }: { offsetMs: number }): string => String(Math.round(offsetMs / 100));
-  const votes = groupBy(pairs.flat(), bucketOf);
+  const votes = Map.groupBy(pairs.flat(), bucketOf);
   const votesFor = (pair: { offsetMs: number }): number => votes.get(bucketOf(pair))?.length ?? 0;
   const earlier = lines
     .map((line) => ({ node: line.node, atMs: line.atMs, offsetMs: (timeBeforeRun(line) ?? NaN) - line.atMs }))

@@ -1,6 +1,4 @@
-import { groupBy } from './group-by.ts';
-
 /** Returns the first item with each key. */
 export function distinctBy<T>(items: readonly T[], keyOf: (item: T) => string): T[] {
-  return [...groupBy(items, keyOf).values()].map(([first]) => first);
+  return [...Map.groupBy(items, keyOf).values()].map(([first]) => first);
 }

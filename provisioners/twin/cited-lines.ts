@@ -2,13 +2,12 @@
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { statementsOf, wordPattern, type Option, type Source } from '../../lab/own-cluster/source.ts';
 import type { SettingLine, Statement } from '../../lab/results/cluster/twin-facts.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { memoised } from '../../lab/util/memoised.ts';
 import { tunablesOf } from '../../lab/own-cluster/patch/edits/tunables.ts';
 
 /** Returns the last line in the user's files that sets each setting. */
 export function settingLines(configuration: Configuration): Record<string, SettingLine> {
-  const byFile = groupBy(configuration.sources, ({ file }) => file);
+  const byFile = Map.groupBy(configuration.sources, ({ file }) => file);
   const textLinesOf = memoised(({ text }: Source) => text.split('\n'));
   return Object.fromEntries(
     [...tunablesOf(configuration).values()].flatMap(({ setting, written }) =>

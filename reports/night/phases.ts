@@ -1,6 +1,5 @@
 import type { PhaseSummary, RunSummary } from '../../lab/results/run-summary.ts';
 import { distributionOf, thousandths } from '../../lab/util/statistics.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 
 /**
  * Returns the median of each phase of the first window, ignoring runs that missed its end. `governedBy` is
@@ -8,7 +7,7 @@ import { groupBy } from '../../lab/util/group-by.ts';
  */
 export function phaseMedians(runs: readonly Pick<RunSummary, 'phases'>[]): PhaseSummary[] {
   const all = runs.flatMap(({ phases }) => phases);
-  return [...groupBy(all, ({ name }) => name)].map(([name, occurrences]) => ({
+  return [...Map.groupBy(all, ({ name }) => name)].map(([name, occurrences]) => ({
     name,
     seconds: distributionOf(occurrences.flatMap(({ seconds }) => seconds ?? []))?.median ?? null,
     governedBy: occurrences.at(-1)?.governedBy ?? null,

@@ -6,7 +6,6 @@ import { distributionOf, type Distribution } from '../../lab/util/statistics.ts'
 import { countVerdicts, shownVerdict } from '../run/verdict.ts';
 import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
 
 /** Runs of one scenario on one stack with the same settings, as a distribution. */
@@ -45,14 +44,14 @@ export interface PhaseSummary {
  * the verdict unknown are counted, but the figures exclude them.
  */
 export function summariseRepeats(records: readonly RunRecord[]): RepeatSummary[] {
-  const groups = groupBy(records, ({ stack, edition, scenario, settings }) =>
+  const groups = Map.groupBy(records, ({ stack, edition, scenario, settings }) =>
     JSON.stringify([stack, edition, scenario, Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1))]),
   );
   return [...groups.values()].flatMap((group) => {
     // A broken run may lack the details of its host, so it is counted under the host class of the first
     // complete run.
     const complete = group.find(({ broken }) => broken === null) ?? group[0];
-    const byHost = groupBy(group, (each) => hostClassOf(each.broken === null ? each : complete));
+    const byHost = Map.groupBy(group, (each) => hostClassOf(each.broken === null ? each : complete));
     return [...byHost].map(([hostClass, runs]) => summaryOf(runs, hostClass));
   });
 }
@@ -73,7 +72,7 @@ function summaryOf(records: readonly [RunRecord, ...RunRecord[]], hostClass: str
     verdicts: countVerdicts(records),
     broken: records.filter((record) => record.broken !== null).length,
     seeds: seedsOf(records),
-    windows: [...groupBy(windows, ({ name }) => name)].map(([name, group]) => windowSummary(name, group)),
+    windows: [...Map.groupBy(windows, ({ name }) => name)].map(([name, group]) => windowSummary(name, group)),
   };
 }
 
@@ -96,7 +95,7 @@ function windowSummary(name: string, windows: readonly Window[]): WindowSummary 
 /** Summarises the phases of the same window in several runs. */
 export function summarisePhases(windows: readonly Window[]): PhaseSummary[] {
   const phases = windows.flatMap((window) => summedByName(window.phases));
-  return [...groupBy(phases, (each) => each.name)].map(([name, group]) => {
+  return [...Map.groupBy(phases, (each) => each.name)].map(([name, group]) => {
     const seconds = group.flatMap((each) => each.seconds ?? []);
     return { name, seconds: distributionOf(seconds), unobserved: group.length - seconds.length };
   });

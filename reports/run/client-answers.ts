@@ -4,7 +4,6 @@ import { isInside, onAndOffPeriods, operationsOf } from '../../lab/results/clien
 import type { RunRecord } from '../../lab/results/record.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { count, counted } from '../../lab/util/text/counted.ts';
 import { listed } from '../shared/figures.ts';
 import { mainOutage } from '../../lab/explain/main-outage.ts';
@@ -43,7 +42,7 @@ const meanings = new Map([
 
 /** Counts the failed operations. The user's own client has a sentence of its own. */
 export function failedWritesSentence({ clients, measurement }: RunRecord): string {
-  const operations = groupBy(
+  const operations = Map.groupBy(
     clients.filter(({ name }) => !isOwnClient(name)),
     ({ workload }) => (measurement === undefined ? 'write' : operationOf(workload)),
   );
@@ -61,7 +60,9 @@ export function failedWritesSentence({ clients, measurement }: RunRecord): strin
 /** Says how a web server answered before the fault; empty if that was 200, and no status was an error. */
 export function healthyStatusSentence({ clients }: RunRecord): string {
   const webClients = clients.filter(({ healthyStatuses }) => healthyStatuses !== undefined);
-  const groups = [...groupBy(webClients, ({ healthyStatuses = [] }) => listed(healthyStatuses.map(String)))];
+  const groups = [
+    ...Map.groupBy(webClients, ({ healthyStatuses = [] }) => listed(healthyStatuses.map(String))),
+  ];
   const hasBadStatus = webClients.some(({ errors }) =>
     Object.keys(errors).some((name) => name.startsWith('HTTP')),
   );

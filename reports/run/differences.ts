@@ -4,7 +4,6 @@ import { twoActiveOf } from '../../lab/explain/harms/two-active.ts';
 import type { OutageInspection, Topic } from '../../lab/results/cluster/inspection.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { listed } from '../../lab/util/text/counted.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { moment } from '../shared/figures.ts';
 import { mainOutage } from '../../lab/explain/main-outage.ts';
 
@@ -119,12 +118,14 @@ function mainInspectionOf(record: RunRecord): OutageInspection | undefined {
 function rowsOf(differences: readonly Difference[]): InspectionRow[] {
   return Object.entries(labels).flatMap(([topic, [added, missing]]) => {
     const ofTopic = differences.filter((each) => each.topic === topic && !isToldBetter(each, differences));
-    return [...groupBy(ofTopic, ({ machine, change }) => `${machine} ${change}`).values()].flatMap((same) => {
-      const { machine = 'cluster', change } = same[0];
-      const lines = same.map(({ line }) => line);
-      const texts = listedTopics.includes(topic as Topic) ? [listed(lines, maxListed)] : lines;
-      return texts.map((text) => ({ machine, what: change === 'added' ? added : missing, text }));
-    });
+    return [...Map.groupBy(ofTopic, ({ machine, change }) => `${machine} ${change}`).values()].flatMap(
+      (same) => {
+        const { machine = 'cluster', change } = same[0];
+        const lines = same.map(({ line }) => line);
+        const texts = listedTopics.includes(topic as Topic) ? [listed(lines, maxListed)] : lines;
+        return texts.map((text) => ({ machine, what: change === 'added' ? added : missing, text }));
+      },
+    );
   });
 }
 

@@ -4,7 +4,6 @@ import { confirmedTakeovers, databasesOf } from '../../lab/results/clients/who-a
 import { highest, shortSeconds } from '../../lab/results/figures.ts';
 import type { Measurement, SeenTakeover } from '../../lab/results/measurement.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { capitalised, listed, moment } from '../shared/figures.ts';
 
@@ -64,7 +63,7 @@ export function whatStalls({ measurement, clients }: RunRecord, names: readonly 
 export function nameChangeSentences(record: RunRecord): string[] {
   const beganMs = record.windows[0]?.startMs ?? 0;
   const changes = record.events.filter(({ kind }) => kind === 'name-changed');
-  return [...groupBy(changes, ({ node, subject }) => `${node} ${subject}`).values()].map((all) => {
+  return [...Map.groupBy(changes, ({ node, subject }) => `${node} ${subject}`).values()].map((all) => {
     const [first, second, ...more] = all;
     const { node, subject, text, atMs } = first;
     if (atMs < beganMs) return `On ${node}, the addresses of ${subject} changed even before the fault.`;

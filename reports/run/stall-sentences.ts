@@ -6,7 +6,6 @@ import { toleratedSeconds } from '../../lab/results/clients/stalls-outside-windo
 import { becauseOf, causeKey, outagesOf, type Outage } from '../../lab/explain/outages.ts';
 import { phaseNameOf } from '../../lab/explain/phases.ts';
 import type { StallPart } from '../../lab/explain/divide-stall.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { listed, moment } from '../shared/figures.ts';
 import { seesOnlyClients, whatStalls } from './measurement.ts';
@@ -143,7 +142,7 @@ function retriesClause({ divided: { parts }, seconds }: Outage): string {
 }
 
 function longestPhaseClause({ divided, seconds }: Outage): string {
-  const byPhase = [...groupBy(divided.parts, (part) => phaseNameOf(part, divided))];
+  const byPhase = [...Map.groupBy(divided.parts, (part) => phaseNameOf(part, divided))];
   const [name = 'write', parts = []] = highest(byPhase, ([, each]) => secondsOf(each)) ?? [];
   if (['write', 'trouble', 'unexplained'].includes(name)) return '';
   const share = secondsOf(parts) > seconds / 2 ? 'most of it' : 'the longest part';

@@ -7,7 +7,6 @@ import { outagesOf, type Outage } from '../../lab/explain/outages.ts';
 import { happeningsOf } from '../../lab/explain/story/happenings.ts';
 import { withNeededSteps } from '../../lab/explain/story/outage-story.ts';
 import { isTrouble, topicOf, type StoryLine } from '../../lab/explain/story/story-line.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { moment } from '../shared/figures.ts';
 import { lengthOf } from './stall-sentences.ts';
 import { seesOnlyClients } from './measurement.ts';
@@ -113,7 +112,7 @@ export function rowsOf(story: readonly StoryLine[], zeroMs: number): StoryRow[] 
     const note = times > 1 ? ` (${times}+ times)` : needsOwnTime ? ` (${when})` : '';
     return (source && `${source}: `) + text + note;
   };
-  const byTopic = groupBy(story, topicOf);
+  const byTopic = Map.groupBy(story, topicOf);
   return story.flatMap((storyLine) => {
     const { atMs, text, setting = '', quotes = [], category, isNeeded } = storyLine;
     const same = storyLine.event === undefined ? [] : (byTopic.get(topicOf(storyLine)) ?? []);

@@ -2,7 +2,6 @@ import { rangeOfAll } from '../../lab/advice/saving.ts';
 import { savingsOf } from '../../lab/advice/savings.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { worstOf } from '../../lab/results/record.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { count, counted } from '../../lab/util/text/counted.ts';
 import { cards, head, list, paragraph, section } from '../document/blocks.ts';
 import { only } from '../document/formats.ts';
@@ -90,7 +89,7 @@ function changeSection(runs: readonly ListedRun[]): Content {
   const savings = runs
     .flatMap(({ record }) => savingsOf(record))
     .filter(({ savesSeconds }) => (savesSeconds ?? 0) > 0);
-  const rows = [...groupBy(savings, ({ advice }) => setOptions(advice.set ?? []))]
+  const rows = [...Map.groupBy(savings, ({ advice }) => setOptions(advice.set ?? []))]
     .map(([option, own]) => ({
       advice: own[0].advice,
       saves: [strong(gainInFigures(rangeOfAll(own))), soft(`in ${counted(own.length, 'run')}`)],

@@ -3,7 +3,6 @@ import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { summaryOf } from '../../lab/results/summarise.ts';
 import { csvOf, summaryColumns, type CsvColumn } from '../shared/csv.ts';
 import { reasonsOf, runsSentence, stallText, type ListedRun } from './listed-run.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import {
   incompleteSuite,
   renderJunit,
@@ -51,7 +50,7 @@ export function renderRunsCsv(runs: readonly ListedRun[]): string {
 
 /** Renders runs as JUnit XML, with a suite for each stack and a test case for each run. */
 export function renderRunsJunit(runs: readonly ListedRun[], missing = 0): string {
-  const suites = [...groupBy(runs, ({ record }) => record.stack)].map(([stack, own]) => ({
+  const suites = [...Map.groupBy(runs, ({ record }) => record.stack)].map(([stack, own]) => ({
     name: stack,
     time: timeOf(own),
     startedAt: own[0].record.startedAt,

@@ -1,5 +1,4 @@
 import { shortSeconds } from '../../lab/results/figures.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { chartHeight, chartWidth, timeTicks, valueAxis } from '../shared/chart-axis.ts';
 import { roundSeconds } from '../shared/figures.ts';
 import { h, type Html } from '../shared/html.ts';
@@ -35,7 +34,7 @@ export function sweepCharts(sweep: Sweep, window: string): Html[] {
     const own = cell.windows.find((each) => each.name === window);
     return own === undefined ? [] : { cell, window: own, x: placeOf(cell.at[axis.name]) };
   });
-  const series = groupBy(points, ({ cell }) =>
+  const series = Map.groupBy(points, ({ cell }) =>
     others.map(({ name }) => `${name}=${String(cell.at[name] ?? '')}`).join(' '),
   );
   const values = axis.values.map((value) => ({ text: String(value), left: placeOf(value) * 100 }));

@@ -6,7 +6,6 @@ import { UsageError } from '../../lab/util/errors.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
 import { countVerdicts, shownVerdict } from '../run/verdict.ts';
 import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
-import { groupBy } from '../../lab/util/group-by.ts';
 import { seedsOf, summarisePhases, type PhaseSummary } from '../repeats/repeats.ts';
 import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
 
@@ -83,7 +82,7 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
   );
   const axisValuesOf = (record: RunRecord): SweptCell['at'] =>
     Object.fromEntries(axes.map(({ name }) => [name, settingOf(record, name)]));
-  const cells = [...groupBy(records, (record) => JSON.stringify(axisValuesOf(record))).values()]
+  const cells = [...Map.groupBy(records, (record) => JSON.stringify(axisValuesOf(record))).values()]
     .map((runs) => cellOf(axisValuesOf(runs[0]), runs))
     .sort((a, b) => {
       const differing = axes.find(({ name }) => a.at[name] !== b.at[name]);
@@ -111,7 +110,7 @@ function cellOf(at: Record<string, Value>, records: readonly RunRecord[]): Swept
     at,
     verdicts: countVerdicts(runs),
     runs: runs.map((run) => ({ id: run.id, verdict: shownVerdict(run) })),
-    windows: [...groupBy(windows, ({ window }) => window.name)].map(([name, ofRuns]) =>
+    windows: [...Map.groupBy(windows, ({ window }) => window.name)].map(([name, ofRuns]) =>
       windowOf(name, ofRuns),
     ),
     broken: runs.flatMap((run) => run.broken?.split('\n')[0] ?? []),

@@ -9,14 +9,13 @@ import {
 } from '../../results/hunts/hunt.ts';
 import type { CauseId } from '../../results/hunts/hunt-ids.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 /**
  * Merges findings whose violation (`harm`) has the same kind and cause, keeping the fewest steps. Sorts the
  * worst first.
  */
 export function mergeByCause(findings: readonly HuntFinding[]): HuntFinding[] {
-  const merged = [...groupBy(findings, ({ harm }) => causeKey(harm)).values()].map((group) => ({
+  const merged = [...Map.groupBy(findings, ({ harm }) => causeKey(harm)).values()].map((group) => ({
     ...group.reduce((best, each) => (each.steps.length < best.steps.length ? each : best)),
     seen: group.reduce((sum, { seen }) => sum + seen, 0),
     firstTry: Math.min(...group.map(({ firstTry }) => firstTry)),

@@ -78,8 +78,9 @@ export function stepsRunner(hunt: Hunt, context: StepsContext): StepsRunner {
       // An inconclusive run is repeated, because its cause, such as a full disk, may be gone when the hunt
       // resumes.
       if (stored !== undefined && stored.doubt === undefined) return stored;
-      const running = started.get(key) ?? scheduler.add({ lab: on.spec.name, title, steps, variant, on });
-      started.set(key, running);
+      const running = started.getOrInsertComputed(key, () =>
+        scheduler.add({ lab: on.spec.name, title, steps, variant, on }),
+      );
       const outcome = await running;
       if (outcome === undefined) throw new TypeError(`${title} was skipped, although a hunt skips nothing`);
       return outcome;

@@ -1,5 +1,4 @@
 import type { Night } from '../../results/nights/night.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { nextStep, secondsOf, type HasCapacity, type TimeLimit } from '../scheduler/next-step.ts';
 import type { Task } from './order.ts';
 
@@ -54,7 +53,7 @@ export function forecast(
 
 /** Counts the skipped repeats of each cell and reason. */
 export function countSkipped(skipped: readonly { task: Task; why: string }[]): Night['leftOut'] {
-  const groups = groupBy(skipped, ({ task, why }) => `${task.cell.key} ${why}`);
+  const groups = Map.groupBy(skipped, ({ task, why }) => `${task.cell.key} ${why}`);
   return [...groups.values()].map((runsOfCell) => ({
     cell: runsOfCell[0].task.cell.key,
     repeats: runsOfCell.length,

@@ -2,7 +2,6 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { maxShards, variantNameOf, type Night, type NightCell } from '../../results/nights/night.ts';
 import { typicalSeconds, type Times } from './estimate.ts';
 import { sum } from '../../results/figures.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 export type Shard = NonNullable<Night['shard']>;
 
@@ -27,7 +26,7 @@ type Splittable = Pick<NightCell, 'key' | 'stack' | 'label' | 'scenario' | 'repe
  */
 export function splitCells<T extends Splittable>(cells: readonly T[], of: number): T[][] {
   const sorted = [...cells].sort((a, b) => (a.key < b.key ? -1 : 1));
-  const labs = [...groupBy(sorted, variantNameOf).values()];
+  const labs = [...Map.groupBy(sorted, variantNameOf).values()];
   labs.sort((a, b) => secondsOf(b) - secondsOf(a));
   const shards = Array.from({ length: of }, (): T[] => []);
   for (const lab of labs) {

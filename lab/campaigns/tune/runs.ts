@@ -100,9 +100,7 @@ export function openRuns(options: RunsOptions): Runs {
   return {
     measure: (request) => {
       const task = taskOf(request);
-      const measured = known.get(task.key) ?? recallOrRun(task);
-      known.set(task.key, measured);
-      return measured;
+      return known.getOrInsertComputed(task.key, () => recallOrRun(task));
     },
     end: async ({ isFinished }) => {
       scheduler.skip(() => true, 'the tuning has ended');

@@ -104,8 +104,10 @@ export async function openPool({ home, program, keepsClusters }: PoolOptions): P
 
   return {
     run: async (spec, scenario, options) => {
-      const cluster = clusters.get(keyOf(spec)) ?? { shared: newHome(), isShared: false };
-      clusters.set(keyOf(spec), cluster);
+      const cluster = clusters.getOrInsertComputed(keyOf(spec), () => ({
+        shared: newHome(),
+        isShared: false,
+      }));
       for (;;) {
         while (cluster.building !== undefined) {
           const { building } = cluster;

@@ -7,7 +7,6 @@ import { seriesOf } from '../../results/series.ts';
 import { openStore } from '../../store/open-store.ts';
 import { LabError, ignoring, messageOf } from '../../util/errors.ts';
 import { replaceOwnFile } from '../../util/files/files.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { counted } from '../../util/text/counted.ts';
 import { print, printNote } from '../output.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
@@ -32,7 +31,7 @@ export async function writeSeriesPages(
   ];
   try {
     const { members, unreadable } = await readDrills(results, measurements);
-    for (const [series, own] of groupBy(members, (member) => member.series)) {
+    for (const [series, own] of Map.groupBy(members, (member) => member.series)) {
       const file = `series-${series}.html`;
       for (const folder of folders) {
         const drills = own.map(({ drill }) => ({

@@ -2,7 +2,6 @@ import { moment } from '../../../reports/shared/figures.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { table } from '../output.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 const offset = String.raw`(?<amount>[+-]?\d+(?:\.\d+)?)(?<unit>ms|s)?`;
 const offsetOnly = new RegExp(`^${offset}$`);
@@ -56,7 +55,7 @@ function firstFaultMs({ faults, windows }: RunRecord): number {
 /** Returns a hint that lists each kind of event with the time of its first occurrence. */
 function momentHint(record: RunRecord, faultMs: number): string {
   const events = record.events.filter(({ atMs, kind }) => atMs >= faultMs && !['log', 'step'].includes(kind));
-  const rows = [...groupBy(events, ({ kind }) => kind)].map(([kind, all]) => {
+  const rows = [...Map.groupBy(events, ({ kind }) => kind)].map(([kind, all]) => {
     const [first] = all;
     return [kind, String(all.length), moment(first.atMs), first.node ?? '', first.text.slice(0, 60)];
   });

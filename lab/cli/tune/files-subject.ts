@@ -47,9 +47,9 @@ export async function filesSubject(request: FilesRequest, context: CliContext): 
     variant: (changes) => {
       if (changes.length === 0) return Promise.resolve({ spec, flaws: flawsAmong(findings), instructions });
       const key = shortHash(JSON.stringify(changes), 8);
-      const variant = variants.get(key) ?? patchedVariant(request, original, changes, key, context);
-      variants.set(key, variant);
-      return variant;
+      return variants.getOrInsertComputed(key, () =>
+        patchedVariant(request, original, changes, key, context),
+      );
     },
     ...detectionRulesOf(cluster),
     acceptsSplitBrain: findings.some(({ id, accepted }) => id === 'no-fencing' && accepted !== undefined),

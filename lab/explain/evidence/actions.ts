@@ -1,6 +1,5 @@
 import { isAboutResource, isLogFile, reasonOf, templateOf, type Quote } from '../../software/log-lines.ts';
 import { reportsTrouble } from '../../software/trouble.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { isPrimary } from '../../results/state/cluster-state.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { after, between, type Pattern } from './events.ts';
@@ -26,9 +25,9 @@ const cache = new WeakMap<object, Action[]>();
 export function actionsOf(run: Run): Action[] {
   const begun = (): TimelineEvent[] =>
     between(run, 0, Infinity, { kind: ['resource-starting', 'resource-stopping'] });
-  const actions = cache.get(run.events) ?? begun().flatMap((event) => actionBegunBy(event, run) ?? []);
-  cache.set(run.events, actions);
-  return actions;
+  return cache.getOrInsertComputed(run.events, () =>
+    begun().flatMap((event) => actionBegunBy(event, run) ?? []),
+  );
 }
 
 function actionBegunBy(begun: TimelineEvent, run: Run): Action | undefined {
@@ -101,7 +100,7 @@ export function quotesOfAction(action: Action, run: Run): Quote[] {
 function overcomeProblemsOf(action: Action, run: Run): TimelineEvent[] {
   if (action.end?.timedOut !== true) return [];
   const ofAgent = ownLinesOf(action, run).filter((line) => !isLogFile(reasonOf(line).program));
-  const kinds = [...groupBy(ofAgent, ({ text }) => templateOf(text)).values()];
+  const kinds = [...Map.groupBy(ofAgent, ({ text }) => templateOf(text)).values()];
   const lastStep = kinds.findLastIndex(([first]) => !reportsTrouble(first));
   return kinds.filter((same, n) => n < lastStep && same.length === 1 && reportsTrouble(same[0])).flat();
 }

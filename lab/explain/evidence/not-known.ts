@@ -6,7 +6,6 @@ import {
   type OutageInspection,
   type Reasons,
 } from '../../results/cluster/inspection.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 /** What could not be compared with the healthy cluster, for one reason. */
 export interface NotKnown {
@@ -53,7 +52,7 @@ function notKnownOf(machine: string | undefined, now: Part, healthy: Part): NotK
       ? []
       : { topic, isOfHealthy: failed === healthy, why: failed.reasons?.[topic] ?? noReason };
   });
-  return [...groupBy(gaps, ({ isOfHealthy, why }) => `${isOfHealthy} ${why}`).values()].map((same) => {
+  return [...Map.groupBy(gaps, ({ isOfHealthy, why }) => `${isOfHealthy} ${why}`).values()].map((same) => {
     const { isOfHealthy, why } = same[0];
     const isAll = same.length === topics.length;
     return { machine, topics: isAll ? undefined : same.map(({ topic }) => topic), isOfHealthy, why };

@@ -22,8 +22,7 @@ const cache = new WeakMap<object, Set<string>>();
 
 /** Returns true if a server of the healthy cluster has logged the like of this problem. */
 export function wasLoggedWhenHealthy({ text }: Pick<TimelineEvent, 'text'>, run: Run): boolean {
-  const templates = cache.get(run.events) ?? healthyTemplatesOf(run);
-  cache.set(run.events, templates);
+  const templates = cache.getOrInsertComputed(run.events, () => healthyTemplatesOf(run));
   return templates.has(templateOf(text));
 }
 

@@ -1,7 +1,6 @@
 import { reasonOf, templateOf, type Quote } from '../../software/log-lines.ts';
 import { reportsTrouble } from '../../software/trouble.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { actionsOf, ownLinesOf, type Action } from './actions.ts';
 import type { Run } from './run.ts';
 import { lengthOf } from './states.ts';
@@ -17,7 +16,7 @@ export function progressOf(action: Action, run: Run): Progress | undefined {
   const halfMs = action.fromMs + lengthOf(action) / 2;
   const lines = ownLinesOf(action, run);
   const isInTrouble = lines.some((line) => line.atMs >= halfMs && reportsTrouble(line));
-  const steps = [...groupBy(lines, ({ text }) => templateOf(text)).values()].flatMap((same) => {
+  const steps = [...Map.groupBy(lines, ({ text }) => templateOf(text)).values()].flatMap((same) => {
     const last = lastAdvanceIn(same);
     // A database turns its agent away with errors while it recovers, so a position that advances counts anyway.
     return last !== undefined && (!isInTrouble || last !== same[0]) ? last : [];

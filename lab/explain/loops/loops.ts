@@ -1,4 +1,3 @@
-import { groupBy } from '../../util/group-by.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import { inSeconds } from '../../results/figures.ts';
 import { reasonsIn, withoutNumbers, type Quote } from '../../software/log-lines.ts';
@@ -121,7 +120,7 @@ function identityOf({ source, node, kind, subject, text }: TimelineEvent): strin
 }
 
 const sameActions = (events: readonly TimelineEvent[]): TimelineEvent[][] => [
-  ...groupBy(events, identityOf).values(),
+  ...Map.groupBy(events, identityOf).values(),
 ];
 
 const spanOf = (timesMs: readonly number[]): number => (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0);
@@ -160,7 +159,7 @@ function loopOf(rounds: readonly TimelineEvent[], events: readonly TimelineEvent
   // The last round has only just begun, so what belongs to every round has been seen once less.
   const isInEveryRound = ({ length }: readonly unknown[]): boolean => length >= rounds.length - 1;
   const lines = events.filter(({ kind }) => kind === 'log' || kind === 'resource-failed');
-  const sameLines = groupBy(lines, ({ node = '', text }) => `${node} ${withoutNumbers(text)}`);
+  const sameLines = Map.groupBy(lines, ({ node = '', text }) => `${node} ${withoutNumbers(text)}`);
   const recurringLines = [...sameLines.values()].filter(isInEveryRound).flatMap((same) => same.slice(0, 1));
   const resource = round.kind === 'resource-starting' ? round.subject : undefined;
   return {

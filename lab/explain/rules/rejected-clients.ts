@@ -1,6 +1,5 @@
 import { highest } from '../../results/figures.ts';
 import { hasAddress, runningServers, type ClusterState } from '../../results/state/cluster-state.ts';
-import { groupBy } from '../../util/group-by.ts';
 import type { Claim } from '../claim.ts';
 import { failedWritesIn, isServerError, othersWrite, retriesIn } from '../evidence/attempts.ts';
 import { before, between, longWaitMs, managerActivity, nextMs } from '../evidence/events.ts';
@@ -55,7 +54,7 @@ export function failedWrites(stall: Stall): Claim[] {
   );
   return quietSpansOf(stall).flatMap((span) => {
     const own = writes.filter(({ toMs }) => toMs >= span.fromMs && toMs <= span.toMs);
-    const [error] = highest([...groupBy(own, (each) => each.error)], ([, same]) => same.length) ?? [];
+    const [error] = highest([...Map.groupBy(own, (each) => each.error)], ([, same]) => same.length) ?? [];
     const times = own.map(({ toMs }) => toMs);
     return symptom(`${span.server} answers the writes of ${stall.client} with ${error}`, times, span, stall);
   });

@@ -30,9 +30,7 @@ const cache = new WeakMap<object, StoryLine[]>();
 
 /** Returns what happened in a run, in order of time. */
 export function happeningsOf(run: Run): StoryLine[] {
-  const lines = cache.get(run.events) ?? collectLines(run);
-  cache.set(run.events, lines);
-  return lines;
+  return cache.getOrInsertComputed(run.events, () => collectLines(run));
 }
 
 function collectLines(run: Run): StoryLine[] {

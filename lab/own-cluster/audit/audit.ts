@@ -67,8 +67,7 @@ export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): Au
   const seen = new Map<string, { files: Set<string>; messages: Set<string> }>();
   const isNew = (each: AuditFinding): boolean => {
     const key = [each.id, sharedName(cluster.configurations, each.file), each.line, each.remedy].join('\n');
-    const similar = seen.get(key) ?? { files: new Set(), messages: new Set() };
-    seen.set(key, similar);
+    const similar = seen.getOrInsertComputed(key, () => ({ files: new Set(), messages: new Set() }));
     similar.files.add(each.file);
     const isRepeated = similar.messages.has(each.message);
     similar.messages.add(each.message);

@@ -15,7 +15,6 @@ import { replicationModeOf } from './data/own-replication.ts';
 import { dataGapsOf } from './data/unknown-data.ts';
 import { unpromotedUsers } from './storage.ts';
 import { idleSources } from './unused-files.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { managerFactsOf } from '../managers.ts';
 
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
@@ -41,7 +40,7 @@ export function unparsedParts(cluster: OwnCluster): AuditFinding[] {
     ...unchecked.map((each) =>
       notChecked(each, each.remedy ?? `Audit the live configuration; ${collectHint}.`),
     ),
-    ...[...groupBy(placeholders, ({ at }) => at.file).values()].map((inFile) => {
+    ...[...Map.groupBy(placeholders, ({ at }) => at.file).values()].map((inFile) => {
       const all = [...new Set(inFile.map(({ text }) => text))];
       return finding('placeholder', 'warning', inFile[0].at, {
         message: `${listed(all)} ${all.length === 1 ? 'is a placeholder' : 'are placeholders'}.`,

@@ -62,8 +62,7 @@ export const sameController: Rule = (configuration) => {
         if (address === undefined || targets === undefined || [address.value, targets].some(hasPlaceholder))
           return [];
         const controller = [address.value, valueOf(params, 'ipport'), valueOf(params, 'target')].join();
-        const owner = owners.get(controller) ?? node;
-        owners.set(controller, owner);
+        const owner = owners.getOrInsert(controller, node);
         if (owner === node) return [];
         return finding('no-fencing', 'warning', address.at, {
           message: `${owner} and ${node} are both fenced through the controller at ${address.value}.`,

@@ -5,7 +5,6 @@ import { isFencingOff, isFencingUnknown, watchdogPropertyOf } from '../fencing.t
 import { clusterMembersOf, hasUnknownMembers } from '../nodes.ts';
 import { managerOf, monitorsOf, outermostOf, resourceLinesOf, resourcesOf } from '../resources.ts';
 import { counted } from '../../util/text/counted.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { servicesOf, type Answers, type Simulation, type Simulations } from './ask/answers.ts';
 import { canFailOver, outcomeOf, resourcesOn } from './ask/outcome.ts';
 import { keepsFromStarting, type AuditFinding } from './finding.ts';
@@ -109,7 +108,7 @@ function pacemakerRows(
       ? [['others', `${counted(unlisted, 'more service')}; a finding names any that stays down`] as const]
       : []),
     ...unmonitored.map(({ id }): Row => [id, 'nothing happens, because it has no monitor']),
-    ...[...groupBy(untold, (each) => outermostOf(each).id).values()].map(([first]): Row => [
+    ...[...Map.groupBy(untold, (each) => outermostOf(each).id).values()].map(([first]): Row => [
       first.id,
       started.has(first) ? 'the failure of its node was not simulated' : 'it does not run in the first place',
     ]),
@@ -148,7 +147,7 @@ function fencingText(
 function takeoverText(simulation: Simulation): string {
   const { moved, down, displaced, back, attracted } = outcomeOf(simulation);
   if (moved.length + down.length + displaced.length + attracted.length === 0) return 'nothing has to move';
-  const parts = [...groupBy(moved, ({ node }) => node)].map(
+  const parts = [...Map.groupBy(moved, ({ node }) => node)].map(
     ([node, taken]) => `${node} takes over ${idsOf(taken.map(({ resource }) => resource))}`,
   );
   if (down.length > 0) parts.push(`no node takes over ${idsOf(down)}`);

@@ -23,7 +23,7 @@ import {
 } from './data/keeps-data.ts';
 import { storageNeedsOf } from './data/needs.ts';
 import { memoised } from '../../util/memoised.ts';
-import { groupBy } from '../../util/group-by.ts';
+import { distinctBy } from '../../util/distinct-by.ts';
 
 const startInOrder = memoised((configuration: Configuration) =>
   activationsIn(configuration, startWithoutPacemaker(configuration)),
@@ -182,5 +182,5 @@ export const addressElsewhere: Rule = (configuration, toolResults) => {
       }),
     );
   });
-  return [...groupBy(found, placeText).values()].map(([first]) => first);
+  return distinctBy(found, placeText);
 };

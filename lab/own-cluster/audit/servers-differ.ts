@@ -4,7 +4,6 @@ import { sharedName } from '../formats/drbd/includes.ts';
 import { isWitness } from '../nodes.ts';
 import { allMountsOf, exportsOf, isBelow } from '../resources.ts';
 import { placeText, statementsOf, linesOf, type Line, type Source, type Place } from '../source.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { mountPointOf } from './data/chain.ts';
 import { finding, type AuditFinding } from './finding.ts';
 import { nestedBlocks } from '../formats/blocks.ts';
@@ -107,7 +106,7 @@ function differentLines({ configurations: [first, ...otherServers] }: OwnCluster
         }),
       );
   };
-  const firstByName = groupBy(first.sources, ({ file }) => basename(file));
+  const firstByName = Map.groupBy(first.sources, ({ file }) => basename(file));
   return otherServers
     .flatMap(({ sources }) => sources)
     .filter(mustMatch)

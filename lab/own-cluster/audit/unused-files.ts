@@ -4,7 +4,6 @@ import { isNeverConfiguration } from '../file-names.ts';
 import { exportsOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, type Source } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { managesStorage } from './data/keeps-data.ts';
 import { memoised } from '../../util/memoised.ts';
 import { finding, type AuditFinding } from './finding.ts';
@@ -30,7 +29,7 @@ export function unusedParts(cluster: OwnCluster): AuditFinding[] {
     ...cluster.skipped.map(({ text, at }) =>
       finding('not-read', 'note', at, { message: `${text}.`, ...advice }),
     ),
-    ...[...groupBy(files, ({ reason }) => reason)].map(([reason, group]) => {
+    ...[...Map.groupBy(files, ({ reason }) => reason)].map(([reason, group]) => {
       const names = [...new Set(group.map(({ file }) => file))];
       const message = `lab did not use ${listed(names, maxFilesInMessage)}: ${reason}.`;
       return finding('not-read', 'note', firstLineOf(group[0].file), { message, ...advice, files: names });

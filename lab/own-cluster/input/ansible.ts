@@ -11,7 +11,6 @@ import {
 } from 'yaml';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { unlessThrows } from '../../util/errors.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { isNotes } from './notes.ts';
 
 /** The scalar values of an Ansible role's variables. */
@@ -49,13 +48,15 @@ export function variablesOf(texts: Texts): Variables {
   const setElsewhere = new Set(
     [...texts].flatMap(([file, text = '']) => (rankOf(file) < 0 ? namesSetIn(file, text) : [])),
   );
-  const certain = [...groupBy(definitions, ({ name }) => name)].flatMap(([name, all]): [string, string][] => {
-    const strongest = all.filter(({ rank }) => rank === all.at(-1)?.rank);
-    const [value, other] = new Set(strongest.map((each) => each.value));
-    return value === undefined || other !== undefined || setElsewhere.has(topNameOf(name))
-      ? []
-      : [[name, value]];
-  });
+  const certain = [...Map.groupBy(definitions, ({ name }) => name)].flatMap(
+    ([name, all]): [string, string][] => {
+      const strongest = all.filter(({ rank }) => rank === all.at(-1)?.rank);
+      const [value, other] = new Set(strongest.map((each) => each.value));
+      return value === undefined || other !== undefined || setElsewhere.has(topNameOf(name))
+        ? []
+        : [[name, value]];
+    },
+  );
   return new Map(certain);
 }
 

@@ -1,6 +1,5 @@
 import { basename, dirname } from 'node:path/posix';
 import { UsageError } from '../../util/errors.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { memoised } from '../../util/memoised.ts';
 import { backupPath, hasNonstandardName, bestFirst } from '../file-names.ts';
 import { pacemakerKinds, nameOf, type Kind, type Source } from '../source.ts';
@@ -69,7 +68,7 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
   // Scripts with different names, and files of Ansible roles, may be parts of one setup, so they do not
   // indicate another server.
   const keysInSeveralFolders = (keyOf: (source: Source) => string): Set<string> => {
-    const groups = [...groupBy(sources, keyOf)];
+    const groups = [...Map.groupBy(sources, keyOf)];
     return new Set(groups.flatMap(([key, same]) => (new Set(same.map(serverFolderOf)).size > 1 ? key : [])));
   };
   const formatAndName = (source: Source): string => `${formatOf(source)} ${nameOf(source)}`;

@@ -2,7 +2,6 @@ import { posix } from 'node:path';
 import { decodeText } from '../../util/input/decode-text.ts';
 import { count } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { withPlainSpaces } from '../formats/keepalived/syntax.ts';
 import { joinKeepalived } from '../formats/keepalived/includes.ts';
 import { firstLineOf, unreadable, clusterKinds, type Source } from '../source.ts';
@@ -141,7 +140,7 @@ function referencedByKeepalived(texts: Texts['texts']): Set<string> {
       ]),
     ),
   );
-  const byName = groupBy(files, ({ file }) => posix.basename(file));
+  const byName = Map.groupBy(files, ({ file }) => posix.basename(file));
   for (const name of referenced)
     for (const { text } of byName.get(name) ?? [])
       for (const helper of text.match(/(?<=\/)[\w.-]+\.sh\b/g) ?? []) referenced.add(helper);

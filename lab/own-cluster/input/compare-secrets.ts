@@ -1,4 +1,3 @@
-import { groupBy } from '../../util/group-by.ts';
 import { secretStandIn } from '../../util/text/secrets.ts';
 import { joinDrbdFiles } from '../formats/drbd/includes.ts';
 import { parametersOf, parameterUse } from '../formats/keepalived/syntax.ts';
@@ -18,8 +17,8 @@ export function compareSecrets(servers: Map<string, OriginalFile[]>): ComparedSe
   const secrets = [...servers].flatMap(([server, files]) =>
     secretsIn(files).flatMap((each) => (isMasked(each.value) ? [] : { ...each, server })),
   );
-  return [...groupBy(secrets, (each) => each.name)].map(([name, all]) => {
-    const byServer = groupBy(all, ({ server }) => server);
+  return [...Map.groupBy(secrets, (each) => each.name)].map(([name, all]) => {
+    const byServer = Map.groupBy(all, ({ server }) => server);
     // Each DRBD connection may have its own secret, and a server may list only its own connections. So report
     // a mismatch only if no server's list contains every value.
     const hasAll = (own: Option[]) => all.every(({ value }) => own.some((each) => each.value === value));

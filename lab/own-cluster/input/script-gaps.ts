@@ -1,5 +1,4 @@
 import { basename } from 'node:path/posix';
-import { groupBy } from '../../util/group-by.ts';
 import { changesCluster } from '../shell/cluster-commands.ts';
 import { argumentsOf, textsOf, type ShellCommand } from '../model/shell-command.ts';
 import { scriptOf, uncertainChanges } from '../shell/left-out.ts';
@@ -46,7 +45,7 @@ export function followSetupScripts(
   sources: readonly Source[],
 ): { sources: Source[]; unchecked: Line[] } {
   const suppliedNames = new Set([...texts.keys()].map((file) => basename(file)));
-  const sourcesByFile = groupBy(sources, ({ file }) => file);
+  const sourcesByFile = Map.groupBy(sources, ({ file }) => file);
   const scripts: SetupScript[] = [];
   const unchecked: Line[] = [];
   for (const [file, text = ''] of texts) {
@@ -143,7 +142,7 @@ function changingFunctionsOf(scripts: readonly SetupScript[]): FunctionFiles {
       return name !== undefined && (changesCluster(each) || input?.isHereDocument) ? { name, file } : [];
     }),
   );
-  return groupBy(definitions, ({ name }) => name);
+  return Map.groupBy(definitions, ({ name }) => name);
 }
 
 /** Finds calls of functions that another script defines, and that change the configuration. */
@@ -165,7 +164,7 @@ function uncertainlyRun(scripts: readonly SetupScript[]): { file: string; at: Li
   const calls = scripts.flatMap(({ file, commands }) =>
     commands.map((each) => ({ name: scriptRunBy(each), runs: each.runs, at: { file, line: each.line } })),
   );
-  const callsByName = groupBy(calls, ({ name }) => name);
+  const callsByName = Map.groupBy(calls, ({ name }) => name);
   return scripts
     .filter(({ sources }) => sources.length > 0)
     .flatMap(({ file }) => {

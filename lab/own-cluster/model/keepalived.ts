@@ -9,7 +9,6 @@ import {
   type Unchecked,
 } from '../source.ts';
 import type { PlacedCommand } from './shell-command.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 export interface Keepalived {
   source: Source;
@@ -130,7 +129,7 @@ export function subjectOf({ value }: Option): string {
 export function unicastServers(keepalived: Keepalived | undefined): Option[] {
   const lists = (keepalived?.instances ?? []).map(({ options }) => {
     const named = [...entriesOf(options, 'unicast_src_ip'), ...entriesOf(options, 'unicast_peer')];
-    return [...groupBy(named, subjectOf)].map(([value, [first]]) => ({ ...first, value }));
+    return [...Map.groupBy(named, subjectOf)].map(([value, [first]]) => ({ ...first, value }));
   });
   return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
 }

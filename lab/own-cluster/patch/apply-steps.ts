@@ -96,8 +96,7 @@ function withStep({ files, cluster, differ }: Job, before: Drafts, { edits }: St
   const doneByEdit = new Map<string, Set<string>>();
   for (const [n, configuration] of cluster.configurations.entries())
     for (const edit of (edits[n] ?? []).filter((each) => !liesOutside(each))) {
-      const done = doneByEdit.get(JSON.stringify(edit)) ?? new Set();
-      doneByEdit.set(JSON.stringify(edit), done);
+      const done = doneByEdit.getOrInsertComputed(JSON.stringify(edit), () => new Set());
       editFiles(
         {
           files,

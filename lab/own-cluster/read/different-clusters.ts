@@ -1,7 +1,6 @@
 // Finds out whether the given files belong to more than one cluster, such as production and staging.
 import { basename, dirname } from 'node:path/posix';
 import { UsageError } from '../../util/errors.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { isScript, oneClusterHint } from '../input/choose-sources.ts';
 import { backupPath, hasNonstandardName } from '../file-names.ts';
 import type { Configuration } from '../cluster.ts';
@@ -81,7 +80,7 @@ function byFoldersWithServers(
  * Folders with several servers each also repeat them if they have the same priorities.
  */
 function byRepeatedServers(configurations: readonly Configuration[]): Clusters {
-  const groups = [...groupBy(configurations, ({ folder }) => dirname(folder)).values()];
+  const groups = [...Map.groupBy(configurations, ({ folder }) => dirname(folder)).values()];
   const nameOf = ({ folder }: Configuration): string => basename(folder);
   const priorityOf = ({ keepalived }: Configuration) =>
     valueOf(keepalived?.instances[0]?.options, 'priority');
@@ -121,7 +120,7 @@ function byMembers([first]: readonly Configuration[], sources: readonly Source[]
   const alternatives = sources
     .filter((each) => !backupPath.test(each.file))
     .flatMap((each) => membersIn(each, sources));
-  const byKind = [...groupBy(alternatives, ({ kind }) => kind).values()];
+  const byKind = [...Map.groupBy(alternatives, ({ kind }) => kind).values()];
   const sets = [...byKind, ofBothManagers(first), ofForeignDrbd(first)].map((lists) =>
     linkedSets(
       lists.filter(({ nodes }) => nodes.length > 1 && !nodes.some(hasPlaceholder)),

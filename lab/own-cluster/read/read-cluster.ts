@@ -18,7 +18,6 @@ import { readPcsScript } from '../formats/pcs/read.ts';
 import type { Collected } from '../input/collect.ts';
 import { intendedNameOf } from '../input/file-kinds.ts';
 import { withoutPlaceholders } from '../placeholders.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { memoised } from '../../util/memoised.ts';
 import { asSentence } from '../../util/text/sentence.ts';
 import {
@@ -207,7 +206,7 @@ async function readConfiguration(
     }
     try {
       const included = new Set(joinDrbdFiles(sources).files.values());
-      for (const sameName of groupBy(sources, nameOf).values()) {
+      for (const sameName of Map.groupBy(sources, nameOf).values()) {
         const used = sameName.filter((each) => included.has(each));
         keepOnly(used.length > 0 ? used : bestFirst(sameName).slice(0, 1), sameName);
       }

@@ -15,7 +15,6 @@ import {
   type Unchecked,
 } from '../source.ts';
 import { distinctBy } from '../../util/distinct-by.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { startedBy } from '../shell/takeover-commands.ts';
 import { managerFactsOf } from '../managers.ts';
@@ -29,7 +28,7 @@ const isShell = ({ text }: Source): boolean => !text.startsWith('#!') || /^.*\b(
 /** Sets `ownScript` of each resource of an unknown kind whose script is among the files. */
 export function followResourceScripts(configuration: Configuration): void {
   if (managerFactsOf(configuration)?.hasAgents === false) return;
-  const scripts = groupBy(sourcesOf(configuration, 'verbatim'), ({ file }) => basename(file));
+  const scripts = Map.groupBy(sourcesOf(configuration, 'verbatim'), ({ file }) => basename(file));
   const [fstab] = sourcesOf(configuration, 'fstab');
   for (const resource of resourcesOf(configuration).filter((each) => kindOf(each) === 'other')) {
     const [script] = scripts.get(resource.type) ?? scripts.get(`${resource.type}.service`) ?? [];

@@ -71,9 +71,9 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   const monitorOf = async (node: string): Promise<Qmp> => {
     const connected = monitors.get(node);
     if (connected !== undefined) return connected;
-    const opening = connecting.get(node) ?? connectMonitor(node).finally(() => connecting.delete(node));
-    connecting.set(node, opening);
-    return await opening;
+    return await connecting.getOrInsertComputed(node, () =>
+      connectMonitor(node).finally(() => connecting.delete(node)),
+    );
   };
   const connectMonitor = async (node: string): Promise<Qmp> => {
     if ((await pidOf(node)) === undefined)

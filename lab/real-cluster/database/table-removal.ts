@@ -1,6 +1,5 @@
 import { clientProgram } from '../../run/writers/client-program.ts';
 import { perlCommand } from '../../util/programs/guest-program.ts';
-import { groupBy } from '../../util/group-by.ts';
 import type { Creation } from '../clients/client.ts';
 import type { Host, Statements } from '../kinds/target.ts';
 import { knownArgument, type Question } from './ask-hosts.ts';
@@ -50,7 +49,7 @@ const onReplica = 'lab drops nothing on a replica; it goes when the drop on the 
 /** Says where the table may be left, and what to do about it. */
 function leftoverSentences(table: string, places: readonly { name: string; word: string }[]): string[] {
   const left = places.filter(({ word }) => word !== 'gone');
-  return [...groupBy(left, ({ word }) => word)].map(([word, group]) => {
+  return [...Map.groupBy(left, ({ word }) => word)].map(([word, group]) => {
     const names = [...new Set(group.map(({ name }) => name))].join(' and ');
     if (word === 'silent')
       return `The table ${table} may still be on ${names}, which did not answer. ${onPrimary}`;

@@ -10,7 +10,6 @@ import { outputCautions } from '../command/output-cautions.ts';
 import type { FollowedServer } from '../servers/follow-server.ts';
 import type { Observations } from './observations.ts';
 import type { HoldingPeriod } from '../../results/record.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { unknownManager } from '../../software/unknown-manager.ts';
 
 /** Says what is odd about the targets. lab prints this before the measurement begins, too. */
@@ -73,7 +72,7 @@ export function holderCautions(
   shared: readonly HoldingPeriod[],
   doubtful: readonly SeenTakeover[],
 ): string[] {
-  const sharing = [...groupBy(shared, ({ subject }) => subject ?? 'the service')].map(
+  const sharing = [...Map.groupBy(shared, ({ subject }) => subject ?? 'the service')].map(
     ([subject, periods]) => {
       const servers = [...new Set(periods.map(({ node }) => node))].join(' and ');
       return `${servers} both held ${subject} before the measurement began. Unless that is intended, it is a split brain.`;

@@ -11,7 +11,6 @@ import { recordSchema, type ClientResult, type RunRecord, type Window } from '..
 import { clientResult, lockEvents, writerEvents } from '../../run/record/build-record.ts';
 import { round } from '../../run/observe/journal.ts';
 import type { Settings } from '../../stack.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { idTime } from '../../util/ids/id-time.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
 import { withShownUrls } from '../../util/text/shown-url.ts';
@@ -186,7 +185,9 @@ function clusterFactsOf(
 const nfsPort = 2049;
 
 function servicesOf({ clients, callers }: Observations, events: readonly TimelineEvent[]): ServiceFacts[] {
-  const groups = [...groupBy(clients, (client) => `${client.serviceAddress} ${client.workload}`).values()];
+  const groups = [
+    ...Map.groupBy(clients, (client) => `${client.serviceAddress} ${client.workload}`).values(),
+  ];
   return groups.map((group) => {
     const [first] = group;
     const { endpoints, folder, serviceAddress } = first;
@@ -249,7 +250,7 @@ function healthyLinesOf({ request, servers }: Observations): RunRecord['healthyL
 
 function logFilesOf({ request, servers }: Observations): Map<string, string> {
   const masked = logMaskOf(request);
-  const byServer = [...groupBy(servers.log.lines(), ({ node }) => node)];
+  const byServer = [...Map.groupBy(servers.log.lines(), ({ node }) => node)];
   return new Map(
     byServer.map(([node, lines]) => [
       `nodes/${node}/journal.log`,

@@ -41,9 +41,7 @@ export function finalRepairMs(record: RunRecord): number | undefined {
  * longest comes first.
  */
 export function stallsUntilRepair(record: RunRecord): Gap[] {
-  const stalls = cache.get(record) ?? findStallsUntilRepair(record);
-  cache.set(record, stalls);
-  return stalls;
+  return cache.getOrInsertComputed(record, () => findStallsUntilRepair(record));
 }
 
 function findStallsUntilRepair(record: RunRecord): Gap[] {

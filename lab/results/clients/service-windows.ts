@@ -1,4 +1,3 @@
-import { groupBy } from '../../util/group-by.ts';
 import { highest } from '../figures.ts';
 import type { RunRecord, Window } from '../record.ts';
 
@@ -9,18 +8,20 @@ import type { RunRecord, Window } from '../record.ts';
 export function windowsOfAllServices({ windows, clients }: RunRecord): Window[] {
   const serviceOf = new Map(clients.map(({ name, service }) => [name, service]));
   const copies = windows.flatMap((window) =>
-    [...groupBy(window.stalls, ({ client }) => serviceOf.get(client) ?? '')].flatMap(([service, stalls]) => {
-      const longest = highest(stalls, ({ seconds }) => seconds);
-      // Only the stalls of the other services have a budget of their own.
-      if (longest?.budget === undefined) return [];
-      const figures = {
-        stalls,
-        worst: longest.client,
-        stallSeconds: longest.seconds,
-        budget: longest.budget,
-      };
-      return { ...window, ...figures, name: `${window.name} (${service})`, phases: [], prediction: null };
-    }),
+    [...Map.groupBy(window.stalls, ({ client }) => serviceOf.get(client) ?? '')].flatMap(
+      ([service, stalls]) => {
+        const longest = highest(stalls, ({ seconds }) => seconds);
+        // Only the stalls of the other services have a budget of their own.
+        if (longest?.budget === undefined) return [];
+        const figures = {
+          stalls,
+          worst: longest.client,
+          stallSeconds: longest.seconds,
+          budget: longest.budget,
+        };
+        return { ...window, ...figures, name: `${window.name} (${service})`, phases: [], prediction: null };
+      },
+    ),
   );
   return [...windows, ...copies];
 }

@@ -1,6 +1,5 @@
 import { UsageError } from '../../util/errors.ts';
 import { inOrderOfPlan, type Night } from './night.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 /**
  * Returns a night's id without its shard suffix: `night-20261122T010000Z` for `night-20261122T010000Z-1of3`.
@@ -16,10 +15,10 @@ export function wholeNightId({ id, shard }: Pick<Night, 'id' | 'shard'>): string
  * @throws UsageError for shards that seem to belong to one night, but do not match
  */
 export function nightsOfShards(shards: readonly Night[]): Night[][] {
-  const bySeed = groupBy(shards, (night) => Object.values(commonFacts(night)).join(' '));
+  const bySeed = Map.groupBy(shards, (night) => Object.values(commonFacts(night)).join(' '));
   const groups = [...bySeed.values()].flatMap((group) =>
     // A seed that is set in nightly.yaml is the same for every night, so split such a group by id.
-    hasUniqueIndexes(group) ? [group] : [...groupBy(group, wholeNightId).values()],
+    hasUniqueIndexes(group) ? [group] : [...Map.groupBy(group, wholeNightId).values()],
   );
   for (const [i, group] of groups.entries())
     for (const other of groups.slice(i + 1)) {

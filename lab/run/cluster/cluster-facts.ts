@@ -12,7 +12,6 @@ import { disagreementsIn } from '../../results/as-written.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Lab } from '../../provider.ts';
 import type { PhaseMarker, Takeover } from '../../stack.ts';
-import { groupBy } from '../../util/group-by.ts';
 import type { InspectedCluster } from '../inspection/inspect-lab.ts';
 import type { LabSpec } from './spec.ts';
 import { managerNamed } from '../../software/managers.ts';
@@ -90,7 +89,7 @@ function takeoversOf(
   const hasRestart = events.some(({ kind }) => kind === 'manager-restarting');
   const causes = ['node-lost', 'planned', ...(hasRestart ? ['manager-restart' as const] : [])] as const;
   const similarEvents = [
-    ...groupBy(events, ({ kind, node, subject }) => `${kind} ${node} ${subject}`).values(),
+    ...Map.groupBy(events, ({ kind, node, subject }) => `${kind} ${node} ${subject}`).values(),
   ];
   const pairs = servers.flatMap((from) => servers.flatMap((to) => (from === to ? [] : { from, to })));
   return pairs.flatMap(({ from, to }) =>

@@ -12,8 +12,7 @@ const cache = new Map<string, string>();
  * @throws HostError when the file cannot be read
  */
 export function guestProgram(file: URL, values: Readonly<Record<string, string | number>> = {}): string {
-  const text = cache.get(file.href) ?? readPackagedFile(file);
-  cache.set(file.href, text);
+  const text = cache.getOrInsertComputed(file.href, () => readPackagedFile(file));
   // Placeholders start with a lower-case letter, so that Perl's own tokens, such as `__DATA__`, are left
   // alone.
   return text.replaceAll(/__([a-z][A-Za-z]*)__/g, (_, name: string) => {

@@ -4,7 +4,6 @@ import { hostEntriesOf, type HostEntry } from '../../../lab/own-cluster/formats/
 import { peerNamesOf } from '../../../lab/own-cluster/nodes.ts';
 import { exportsOf } from '../../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
-import { groupBy } from '../../../lab/util/group-by.ts';
 import { memoised } from '../../../lab/util/memoised.ts';
 import { file } from '../../parts/guest/steps.ts';
 import { nthAddress } from '../basics/ipv4.ts';
@@ -29,7 +28,7 @@ export function hostsSteps(layout: Layout, clients: readonly Client[]): PlanStep
     ...layout.servers.map(({ node, configuration }) => ({ name: node, configuration })),
   ];
   const textOf = memoised((configuration: Configuration) => hostsText(layout, clients, configuration));
-  const byText = groupBy(machines, ({ configuration }) => textOf(configuration));
+  const byText = Map.groupBy(machines, ({ configuration }) => textOf(configuration));
   return [...byText].map(([text, same]) =>
     file(
       same.map(({ name }) => name),

@@ -2,7 +2,6 @@ import { kindOf, resourcesOf, metaOf } from '../../../lab/own-cluster/resources.
 import { secondsOf, optionOf } from '../../../lab/own-cluster/source.ts';
 import type { ClusterTimer } from '../../../lab/results/cluster/twin-facts.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import { groupBy } from '../../../lab/util/group-by.ts';
 import type { Layout } from '../layout/layout.ts';
 
 const secondsIn = (settings: Settings, name: string, fallback = 0): number =>
@@ -19,7 +18,7 @@ export function pacemakerTimers({ configuration, nodes }: Layout, settings: Sett
       const setting = candidatesOf([id, ...parents.map((each) => each.id)]).find((name) => name in settings);
       return setting === undefined ? [] : { id, setting };
     });
-    return [...groupBy(chosen, ({ setting }) => setting)].map(([name, own]) => [
+    return [...Map.groupBy(chosen, ({ setting }) => setting)].map(([name, own]) => [
       name,
       own.map(({ id }) => id),
     ]);

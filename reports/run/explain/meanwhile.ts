@@ -3,7 +3,6 @@ import type { RunRecord, Window, ClientResult } from '../../../lab/results/recor
 import { eventsDuring, type TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { listed, moment, percent, times } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/text/counted.ts';
-import { groupBy } from '../../../lab/util/group-by.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
 
 /** What each client sent while it waited, and what its kernel logged. */
@@ -82,7 +81,7 @@ export function errorSentences(window: Window, clients: readonly ClientResult[])
     }),
   );
   failures.sort((a, b) => a.endMs - b.endMs);
-  return [...groupBy(failures, ({ error }) => error)].map(([error, own]) => {
+  return [...Map.groupBy(failures, ({ error }) => error)].map(([error, own]) => {
     const who = listed([...new Set(own.map(({ name }) => name))].sort());
     const [from, to] = [own[0], own.at(-1)].map((each) => moment(each?.endMs ?? 0));
     const operation = own.every(({ name }) => isOwnClient(name)) ? 'call' : 'write';
@@ -101,7 +100,7 @@ export function hostSentences(window: Window, { load }: RunRecord): string[] {
   if (load === null || stall === undefined) return [];
   const { startMs, endMs } = stall;
   const late = load.late.filter((wake) => wake.atMs > startMs && wake.atMs - wake.lateMs < endMs);
-  const sentences = [...groupBy(late, (wake) => wake.of)].map(([of, own]) => {
+  const sentences = [...Map.groupBy(late, (wake) => wake.of)].map(([of, own]) => {
     const longest = own.reduce((most, wake) => Math.max(most, wake.lateMs), 0);
     return `${of} got no CPU time ${times(own.length)}, for up to ${shortSeconds(longest / 1000)}.`;
   });

@@ -2,7 +2,6 @@ import { withStallsUntilRepair } from '../../../lab/results/clients/final-repair
 import { listMissingWrites } from '../../../lab/results/clients/missing-writes.ts';
 import { shortSeconds, sum } from '../../../lab/results/figures.ts';
 import { onlyConnects, writesData, type ClientResult, type RunRecord } from '../../../lab/results/record.ts';
-import { groupBy } from '../../../lab/util/group-by.ts';
 import { count } from '../../../lab/util/text/counted.ts';
 import { note, paragraph, section } from '../../document/blocks.ts';
 import { except } from '../../document/formats.ts';
@@ -96,7 +95,7 @@ export function errorStretchesOf({ samples }: Pick<ClientResult, 'samples'>): Er
     .flatMap((error, i) => (error === null ? [] : { error, endMs: samples.endMs[i] ?? 0 }))
     .sort((a, b) => a.endMs - b.endMs);
   const stretches: ErrorStretch[] = [];
-  for (const { error, endMs } of [...groupBy(failures, (each) => each.error).values()].flat()) {
+  for (const { error, endMs } of [...Map.groupBy(failures, (each) => each.error).values()].flat()) {
     const last = stretches.at(-1);
     if (last?.error !== error || endMs - last.toMs > maxGapMs)
       stretches.push({ error, fromMs: endMs, toMs: endMs, operations: 1 });

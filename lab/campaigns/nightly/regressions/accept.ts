@@ -8,7 +8,6 @@ import { readJudgement } from '../../../store/judgement-file.ts';
 import { nightNamed } from '../../../store/night-files.ts';
 import { openStore } from '../../../store/open-store.ts';
 import { UsageError } from '../../../util/errors.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { harmsOf, lossCheck, type AcceptedFailure } from './failed-checks.ts';
 import { judgeNight } from './judge-night.ts';
 import { canBeAccepted, idsOf } from './night-figures.ts';
@@ -60,7 +59,7 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
     const hasChanged = !isUnchanged(judged);
     if (hasChanged && by !== 'hand') continue;
     const byHostClass = (acceptance.baseline.cells[judged.cell] ??= {});
-    for (const [hostClass, added] of groupBy(measured, (run) => run.hostClass)) {
+    for (const [hostClass, added] of Map.groupBy(measured, (run) => run.hostClass)) {
       const earlier = hasChanged ? undefined : byHostClass[hostClass];
       byHostClass[hostClass] = withRuns(earlier, added, { night: night.id, by }, keptRuns);
     }

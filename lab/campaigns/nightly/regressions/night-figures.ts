@@ -5,7 +5,6 @@ import { isRunOf, sameSettings, type Night, type NightCell } from '../../../resu
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Significance } from './compare-stalls.ts';
 import { pooledSpread, spreadWithin } from './small-samples.ts';
-import { groupBy } from '../../../util/group-by.ts';
 
 /** Stalls of one window of a cell. `window` is null for the first window. */
 interface Series {
@@ -118,7 +117,7 @@ export function counterpart(runs: readonly RunSummary[], run: RunSummary): RunSu
 }
 
 function mostFrequent(words: readonly string[]): string | undefined {
-  return [...groupBy(words, (word) => word).values()].sort((a, b) => b.length - a.length)[0]?.[0];
+  return [...Map.groupBy(words, (word) => word).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }
 
 function seriesOf(runs: readonly RunSummary[], history: readonly RunSummary[]): Series[] {

@@ -4,7 +4,6 @@ import { withImplied } from '../../../results/implied-settings.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { hostKey, observerKey, provisioningKey } from '../../../results/summarise.ts';
 import { figuresOf, type CellFigures, type NightRuns } from './night-figures.ts';
-import { groupBy } from '../../../util/group-by.ts';
 
 /** Returns the versions in the record of a run; undefined if the record is missing. */
 export type VersionsOf = (run: string) => RunRecord['versions'] | undefined;
@@ -80,7 +79,7 @@ function packageChanges(before: RunSummary, now: RunSummary, versionsOf: Version
   const all = [...new Set([...Object.keys(older), ...Object.keys(newer)])].flatMap((node) =>
     changes(older[node] ?? {}, newer[node] ?? {}).map(([name, values]) => ({ node, name, values })),
   );
-  const byChange = groupBy(all, ({ name, values }) => JSON.stringify([name, values]));
+  const byChange = Map.groupBy(all, ({ name, values }) => JSON.stringify([name, values]));
   return [...byChange.values()].map((group) => {
     const [{ name, values }] = group;
     const nodes = group.map(({ node }) => node);

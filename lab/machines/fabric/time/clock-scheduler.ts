@@ -106,9 +106,7 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
   // connected.
   const queues = new Map<string, GuestClock['queue']>();
   const queueFor = (node: string): GuestClock['queue'] => {
-    const queue = queues.get(node) ?? createHeap<QueuedDelivery>((a, b) => a.dueNs - b.dueNs);
-    queues.set(node, queue);
-    return queue;
+    return queues.getOrInsertComputed(node, () => createHeap<QueuedDelivery>((a, b) => a.dueNs - b.dueNs));
   };
   const timers = createHeap<Timer>((a, b) => a.atNs - b.atNs);
   let nowNs = 0;

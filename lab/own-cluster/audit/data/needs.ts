@@ -11,7 +11,6 @@ import {
   scriptedBy,
   serviceKinds,
 } from '../../resources.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { mountPointOf, usualFolders } from './chain.ts';
 import { activatorsOf, deviceOf, promotersOf, unnamedStorageOf } from './devices.ts';
 import { containerVolumesOf } from './keeps-data.ts';
@@ -60,7 +59,7 @@ export const storageNeedsOf = memoised((configuration: Configuration): ReadonlyM
         .filter((promoters) => !promoters.includes(resource)),
       activatorsOf(configuration, device),
       usedGroups.includes(resource) ? unusedDisks : [],
-      ...[...groupBy(parentMounts, mountPointOf).values()].map(ownersOf),
+      ...[...Map.groupBy(parentMounts, mountPointOf).values()].map(ownersOf),
     ].filter(({ length }) => length > 0);
     if (sure.length > 0) return sure.map((anyOf) => ({ anyOf, isSure: true }));
     const usesMounts = serviceKinds.includes(kind) && kind !== 'export' && kind !== 'target';

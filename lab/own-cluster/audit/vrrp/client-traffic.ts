@@ -1,6 +1,5 @@
 // Finds masters that drop the packets for their own addresses, after vrrp_handle_accept_mode in vrrp.c.
 import { listed } from '../../../util/text/counted.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { optionOf, placeText } from '../../source.ts';
 import { finding, seriousIf, type AuditFinding } from '../finding.ts';
 import { isKnownFrom } from './release.ts';
@@ -13,7 +12,7 @@ export function droppedTraffic(servers: readonly Server[]): AuditFinding[] {
     const dropping = server.routers.flatMap((router) =>
       router.dropsTraffic ? { router, cause: router.dropsTraffic } : [],
     );
-    return [...groupBy(dropping, ({ cause }) => placeText(cause.at)).values()].map((same) => {
+    return [...Map.groupBy(dropping, ({ cause }) => placeText(cause.at)).values()].map((same) => {
       const { cause } = same[0];
       const routers = same.map(({ router }) => router);
       const addresses = listed(routers.flatMap((router) => router.addresses));

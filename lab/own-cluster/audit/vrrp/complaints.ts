@@ -2,7 +2,6 @@
 // refuses and for one with a harmless remark, so the messages decide. They are those of vrrp.c, vrrp_parser.c
 // and parser.c in keepalived 2.2.7.
 import { closest, distance } from 'fastest-levenshtein';
-import { groupBy } from '../../../util/group-by.ts';
 import { releases, skippedLine } from '../../formats/keepalived/config-test.ts';
 import type { Complaint, Instance, Keepalived } from '../../model/keepalived.ts';
 import { firstLineOf, optionOf, placeText, type Place } from '../../source.ts';
@@ -59,7 +58,7 @@ export function complaintsAbout(server: Server): AuditFinding[] {
   const { configTest, source } = server.keepalived;
   if (configTest === undefined) return [];
   const judged = configTest.complaints.flatMap((complaint) => judge(complaint, server) ?? []);
-  const byBlock = groupBy(judged, (each) => placeText(outerPlaceOf(each, server.keepalived)));
+  const byBlock = Map.groupBy(judged, (each) => placeText(outerPlaceOf(each, server.keepalived)));
   const found = [...byBlock.values()].map((same) => findingOf(same, server));
   if (configTest.hasCrashed && !found.some(({ severity }) => severity === 'serious'))
     found.push(

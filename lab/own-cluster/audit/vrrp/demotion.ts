@@ -1,5 +1,5 @@
 // Finds what goes wrong when the addresses leave a server that is still running, and that holds a disk.
-import { groupBy } from '../../../util/group-by.ts';
+import { distinctBy } from '../../../util/distinct-by.ts';
 import type { Resource } from '../../model/resource.ts';
 import type { State } from '../../model/keepalived.ts';
 import { releasedBy, type Released } from '../../shell/takeover-commands.ts';
@@ -34,7 +34,7 @@ const holdsStorage = ({ instance }: Router): boolean =>
 
 export function stepDownFindings(simulation: Simulation, servers: readonly Server[]): AuditFinding[] {
   const stepDowns = stepDownsIn(simulation).filter(({ router }) => holdsStorage(router));
-  const byRouter = [...groupBy(stepDowns, ({ router }) => placeText(router.instance.at)).values()];
+  const byRouter = [...Map.groupBy(stepDowns, ({ router }) => placeText(router.instance.at)).values()];
   const found = byRouter.flatMap((own) => {
     const { router } = own[0];
     const server = servers.find(({ name }) => name === router.server) ?? servers[0];
@@ -42,13 +42,13 @@ export function stepDownFindings(simulation: Simulation, servers: readonly Serve
     const sorted = own.toSorted(
       (a, b) => Number(b.returning !== undefined) - Number(a.returning !== undefined),
     );
-    const byState = [...groupBy(sorted, ({ state }) => state).values()].map(([first]) => first);
+    const byState = distinctBy(sorted, ({ state }) => state);
     const kept = byState.flatMap((each) => (server === undefined ? [] : keptDisk(each, server)));
     return [...kept.slice(0, 1), ...byState.flatMap(failback)];
   });
   found.push(...simulation.trials.flatMap((trial) => keptAfterStop(trial, servers)));
   // The servers may share their scripts.
-  return [...groupBy(found, (each) => each.id + placeText(each)).values()].map(([first]) => first);
+  return distinctBy(found, (each) => each.id + placeText(each));
 }
 
 function stepDownsIn({ trials, starts }: Simulation): StepDown[] {

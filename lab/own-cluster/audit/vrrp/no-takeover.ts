@@ -1,6 +1,5 @@
 // Finds the failures after which no other server takes over.
 import { listed } from '../../../util/text/counted.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { placeText } from '../../source.ts';
 import { finding, type AuditFinding } from '../finding.ts';
 import { causeOf, hasTrackFile, rivalsOf, standbyCause, trackedIn } from './causes.ts';
@@ -35,7 +34,7 @@ export function missedTakeovers({ starts, trials }: Simulation, lacksServer: boo
     ...trials.flatMap((trial) => affectedBy(trial).flatMap((router) => judge(trial, router, context))),
   ];
   // One line can be the cause in several trials.
-  return [...groupBy(found, (each) => `${each.id} ${placeText(each)}`).values()].map(
+  return [...Map.groupBy(found, (each) => `${each.id} ${placeText(each)}`).values()].map(
     (same) => same.find(({ severity }) => severity === 'serious') ?? same[0],
   );
 }

@@ -1,6 +1,5 @@
 // Puts the result of the simulation into words.
 import { listed } from '../../../util/text/counted.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import type { OwnCluster } from '../../cluster.ts';
 import type { AuditFinding } from '../finding.ts';
 import { obstacleBetween } from './adverts.ts';
@@ -38,7 +37,7 @@ export function electionOutcomes(cluster: OwnCluster): Row[] {
   if (whyNotSimulated !== undefined) return [['unknown', whyNotSimulated]];
   if (simulation === undefined) return [];
   const hasMaster = simulation.trials.some(({ before }) => before.length > 0);
-  const failures = [...groupBy(simulation.trials, ({ part }) => titleOf(part))].flatMap(
+  const failures = [...Map.groupBy(simulation.trials, ({ part }) => titleOf(part))].flatMap(
     ([title, trials]): Row[] => {
       const fates = [...new Set(trials.map(({ routers }) => routers))].flatMap((routers) => {
         const own = trials.filter((trial) => trial.routers === routers);
@@ -65,7 +64,7 @@ function unwatchedRows(cluster: OwnCluster): Row[] {
 
 /** Returns why clients may not be served, although a server holds the address. */
 function caveats(servers: readonly Server[], findings: readonly AuditFinding[]): Row[] {
-  const texts = [...groupBy(servers, (server) => listed(droppedBy(server), maxAddresses))]
+  const texts = [...Map.groupBy(servers, (server) => listed(droppedBy(server), maxAddresses))]
     .filter(([addresses]) => addresses !== '')
     .map(
       ([addresses, same]) =>
@@ -118,7 +117,7 @@ function assumptions(simulation: Simulation, servers: readonly Server[]): Row[] 
 }
 
 function textOf(fates: readonly Fate[]): string {
-  return [...groupBy(fates, ({ opening, ending }) => opening + ending).values()]
+  return [...Map.groupBy(fates, ({ opening, ending }) => opening + ending).values()]
     .map((same) => {
       const addresses = same.map(({ address }) => address);
       return `${same[0].opening} ${listed(addresses, maxAddresses)}${same[0].ending}`;
@@ -129,7 +128,7 @@ function textOf(fates: readonly Fate[]): string {
 /** Returns the different sets of servers that can hold an address. */
 function holderSets(address: string, states: readonly Masters[]): string[][] {
   const sets = states.map((masters) => holdersOf(address, masters));
-  return [...groupBy(sets, (each) => each.join())]
+  return [...Map.groupBy(sets, (each) => each.join())]
     .sort(([a], [b]) => a.localeCompare(b))
     .map(([, [first]]) => first);
 }

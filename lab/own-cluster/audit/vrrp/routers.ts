@@ -1,6 +1,5 @@
 // The settings of a vrrp_instance as keepalived applies them, after vrrp_complete_instance in its vrrp.c.
 import { memoised } from '../../../util/memoised.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { entriesOf, subjectOf, type Instance, type Keepalived } from '../../model/keepalived.ts';
 import { optionOf, valueOf, type Option } from '../../source.ts';
 import { defectOf } from './check-commands.ts';
@@ -170,7 +169,7 @@ function authenticationOf(options: readonly Option[]): string {
 function lookupBy(keysOf: (router: Router) => string[]): (key: string, among: readonly Router[]) => Router[] {
   const indexOf = memoised((among: readonly Router[]): Map<string, Router[]> => {
     const entries = among.flatMap((router) => keysOf(router).map((key) => ({ key, router })));
-    const groups = [...groupBy(entries, ({ key }) => key)];
+    const groups = [...Map.groupBy(entries, ({ key }) => key)];
     return new Map(groups.map(([key, same]) => [key, same.map(({ router }) => router)]));
   });
   return (key, among) => indexOf(among).get(key) ?? [];

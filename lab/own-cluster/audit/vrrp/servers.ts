@@ -1,7 +1,7 @@
 // The servers that take part in the election, as far as the user's files describe them.
 import { memoised } from '../../../util/memoised.ts';
 import { basename } from 'node:path/posix';
-import { groupBy } from '../../../util/group-by.ts';
+import { distinctBy } from '../../../util/distinct-by.ts';
 import type { Configuration, OwnCluster } from '../../cluster.ts';
 import { include, unevaluatedLine } from '../../formats/keepalived/includes.ts';
 import { entriesOf, subjectOf, type Keepalived } from '../../model/keepalived.ts';
@@ -33,9 +33,7 @@ function findServers(cluster: OwnCluster): Server[] {
     };
   });
   // A folder without keepalived.conf has borrowed that of another.
-  const distinct = [...groupBy(all, ({ keepalived }) => keepalived.source.file).values()].map(
-    ([first]) => first,
-  );
+  const distinct = distinctBy(all, ({ keepalived }) => keepalived.source.file);
   const hasUniqueNames = new Set(distinct.map(({ name }) => name)).size === distinct.length;
   return distinct.map(({ name: shortName, keepalived, installed }) => {
     const uniqueName = hasUniqueNames ? shortName : keepalived.source.file;
@@ -102,14 +100,18 @@ export function peersWithoutFile(servers: readonly Server[]): Option[] {
   if (servers.length < 2) return [];
   const routers = servers.flatMap((server) => server.routers);
   const sources = routers.map(({ source }) => source);
-  const lists = [...groupBy(routers, ({ addresses }) => addresses.toSorted().join()).values()].map((same) => {
-    const entries = same.flatMap(({ instance }) => entriesOf(instance.options, 'unicast_peer'));
-    const unclaimed = [...groupBy(entries, subjectOf)].filter(([address]) => !sources.includes(address));
-    const unnamedServers = same.filter(({ source }) => source === undefined).length;
-    return unclaimed.length > unnamedServers
-      ? unclaimed.map(([value, [first]]) => ({ ...first, value }))
-      : [];
-  });
+  const lists = [...Map.groupBy(routers, ({ addresses }) => addresses.toSorted().join()).values()].map(
+    (same) => {
+      const entries = same.flatMap(({ instance }) => entriesOf(instance.options, 'unicast_peer'));
+      const unclaimed = [...Map.groupBy(entries, subjectOf)].filter(
+        ([address]) => !sources.includes(address),
+      );
+      const unnamedServers = same.filter(({ source }) => source === undefined).length;
+      return unclaimed.length > unnamedServers
+        ? unclaimed.map(([value, [first]]) => ({ ...first, value }))
+        : [];
+    },
+  );
   return lists.find((list) => list.length > 0) ?? [];
 }
 

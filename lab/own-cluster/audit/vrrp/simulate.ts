@@ -1,5 +1,5 @@
 // Starts all servers, and lets each server, check and interface fail and recover in turn.
-import { groupBy } from '../../../util/group-by.ts';
+import { distinctBy } from '../../../util/distinct-by.ts';
 import { checkScriptOf, type CheckScript } from './check-scripts.ts';
 import {
   failedWhile,
@@ -99,7 +99,7 @@ function partsOf({ name: server }: Server, routers: readonly Router[]): Part[] {
         ? []
         : [{ server, kind: 'interface' as const, name: router.interface }]),
     ]);
-  return [...groupBy(parts, titleOf).values()].map(([first]) => first);
+  return distinctBy(parts, titleOf);
 }
 
 /** The assumed peer has the scripts of the only server. */

@@ -3,7 +3,6 @@ import { argumentsOf, type ShellCommand, type Text } from '../../model/shell-com
 import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../../shell/left-out.ts';
 import { prompt } from '../../shell/transcript.ts';
 import { linesOf, withLines, type Line, type Place, type Source } from '../../source.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { withoutSecretsOfScript } from '../../shell/expansions.ts';
 import { withoutPrefix, parseCrmsh } from './syntax.ts';
 
@@ -70,7 +69,7 @@ function statementsOfCommand(command: ShellCommand, written: readonly string[]):
 /** Joins the arguments of crm to a statement, which continues on the next line wherever the command does. */
 function continuedLines(words: readonly Text[]): ScriptLine[] {
   const isInOrder = words.every(({ line }, n) => line >= (words[n - 1]?.line ?? 0));
-  const byLine = [...groupBy(words, ({ line }) => (isInOrder ? String(line) : '')).values()];
+  const byLine = [...Map.groupBy(words, ({ line }) => (isInOrder ? String(line) : '')).values()];
   return byLine.map((own, n) => {
     const text = own.map((word) => (words.length > 1 ? quoted(word.text) : word.text)).join(' ');
     return { text: n < byLine.length - 1 ? `${text} \\` : text, line: own[0].line };

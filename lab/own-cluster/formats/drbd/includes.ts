@@ -1,6 +1,5 @@
 import { basename, dirname, relative, resolve } from 'node:path/posix';
 import { distinctBy } from '../../../util/distinct-by.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { memoised } from '../../../util/memoised.ts';
 import { bestFirst } from '../../file-names.ts';
 import { linesOf, nameOf, uncommented, unreadable, type Line, type Source } from '../../source.ts';
@@ -18,7 +17,7 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
   const best = new Set(distinctBy(bestFirst(sources), nameOf));
   const preferred = sources.filter((each) => best.has(each));
   const followed = new Set<Source>();
-  const byName = groupBy(sources, nameOf);
+  const byName = Map.groupBy(sources, nameOf);
   const root = preferred.find((each) => nameOf(each).toLowerCase() === 'drbd.conf');
   const pathOnServer = memoised(({ file, path }: Source): string =>
     resolve('/etc', path ?? relative(dirname(`/${root?.file ?? ''}`), `/${file}`)),

@@ -1,5 +1,4 @@
 import type { Settings } from '../../../stack.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import type { Configuration } from '../../cluster.ts';
 import { valueOf, type Option } from '../../source.ts';
 import type { DrbdEdit } from '../edit.ts';
@@ -14,7 +13,7 @@ export function drbdTunables(configuration: Configuration): Tunable[] {
       editOf(configuration, name, value),
       ...(name === 'fencing' && fences(value) ? handlerEdits(configuration, values) : []),
     ];
-  const written = groupBy(plainOptionsOf(configuration), ({ name }) => name);
+  const written = Map.groupBy(plainOptionsOf(configuration), ({ name }) => name);
   const hasResources = configuration.drbd?.resources[0] !== undefined;
   const addable = hasResources ? addableOptions(Object.values(drbdSections).flat()) : [];
   return [

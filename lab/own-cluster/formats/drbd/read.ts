@@ -8,7 +8,6 @@ import { joinDrbdFiles } from './includes.ts';
 import type { Drbd, Volume } from '../../model/drbd.ts';
 import { wordOf, blocksNamed, blocksWithin, type BlockNode } from '../blocks.ts';
 import { parseDrbd, namesOf } from './syntax.ts';
-import { groupBy } from '../../../util/group-by.ts';
 
 const Dump = z.object({ config: Element.optional(), error: z.string().default('') });
 const Answer = z.object({ '8.4': Dump, '9': Dump });
@@ -28,7 +27,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   const { lines } = joined;
   const start = firstLineOf(sources[0]?.file);
   const blocks = parseDrbd(lines);
-  const sections = groupBy(blocksNamed(blocks, 'resource'), (each) => wordOf(each, 1));
+  const sections = Map.groupBy(blocksNamed(blocks, 'resource'), (each) => wordOf(each, 1));
   ensureWithinLimit('the cluster', sections.size, 'DRBD resources');
   const answer = await askDrbdadm(lines, tools);
   const is84 = answer['8.4'].config !== undefined;

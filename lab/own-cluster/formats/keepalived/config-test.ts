@@ -1,6 +1,5 @@
 // Lets keepalived test its own file. What depends on the server or on the release is taken out first.
 import { z } from 'zod';
-import { groupBy } from '../../../util/group-by.ts';
 import { placeText, type Line, type Place, type Source } from '../../source.ts';
 import type { Tools } from '../../tools/sandbox.ts';
 import { blocksOf } from './syntax.ts';
@@ -74,7 +73,7 @@ async function testConfig(
   tools: Tools,
 ): Promise<ConfigTest> {
   const all = nestedBlocks(blocks);
-  const byPlace = groupBy(all, ({ block }) => placeText(block.at));
+  const byPlace = Map.groupBy(all, ({ block }) => placeText(block.at));
   const tested = testedLines(lines, all);
   const request = { text: tested.map(({ text }) => `${text}\n`).join('') };
   const { status, said } = Answer.parse(await tools('ask-keepalived.py', request));
@@ -97,7 +96,7 @@ function testedLines(lines: readonly Line[], all: readonly Nested<Block>[]): Lin
     const isInList = /^(?:track_|group$)/.test(parents.at(-1)?.name ?? '');
     return !isInList && (untestable.test(block.name) || releaseByKeyword.has(block.name)) ? block : [];
   });
-  const leftOutAt = groupBy(leftOut, ({ at }) => placeText(at));
+  const leftOutAt = Map.groupBy(leftOut, ({ at }) => placeText(at));
   const needsInterface = new Set(
     all.flatMap(({ block }) => unicastWithoutInterface(block) ?? []).map(placeText),
   );

@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { scriptedResource, type Resource, type Started } from '../../model/resource.ts';
 import { placeText, valueOf, type Line, type Option, type Source } from '../../source.ts';
-import { groupBy } from '../../../util/group-by.ts';
+import { distinctBy } from '../../../util/distinct-by.ts';
 import { blocksOf, sectionsOf } from './syntax.ts';
 import { joinKeepalived, unevaluatedLine } from './includes.ts';
 import { callsOf } from './scripts.ts';
@@ -27,13 +27,11 @@ export function keepalivedOf(
   fstab: Source | undefined,
 ): Keepalived {
   const calls = callsOf(blocks, copied, fstab);
-  const callsByLine = groupBy(calls, ({ option }) => option.name + placeText(option.at));
+  const callsByLine = Map.groupBy(calls, ({ option }) => option.name + placeText(option.at));
   const scripts = calls.flatMap((call) => call.scripts);
   const gaps = calls.flatMap((call) => call.unchecked);
   // A loop, or a script that several options call, has the same gap more than once.
-  const unchecked = [...groupBy(gaps, ({ text, at }) => placeText(at) + text).values()].map(
-    ([first]) => first,
-  );
+  const unchecked = distinctBy(gaps, ({ text, at }) => placeText(at) + text);
   for (const { at } of lines.filter(({ text }) => unevaluatedLine.test(text)).slice(0, 1))
     unchecked.push({
       text: 'This file has variables ($), conditions (@) or loops (~), which lab does not evaluate',
@@ -84,7 +82,7 @@ function membersOf(group: Section): string[] {
  */
 function distinctResources(started: readonly Started[]): Resource[] {
   const all = started.map(scriptedResource);
-  return [...groupBy(all, ({ id }) => id).values()].map(
+  return [...Map.groupBy(all, ({ id }) => id).values()].map(
     (same) => same.find(({ params }) => valueOf(params, 'force')) ?? same[0],
   );
 }

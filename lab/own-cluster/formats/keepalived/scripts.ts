@@ -1,6 +1,5 @@
 // Follows the command lines in keepalived.conf into the user's scripts.
 import { basename, dirname, join } from 'node:path/posix';
-import { groupBy } from '../../../util/group-by.ts';
 import { followWithHelpers, type Followed } from '../../shell/with-helpers.ts';
 import type { PlacedCommand } from '../../model/shell-command.ts';
 import {
@@ -89,7 +88,7 @@ function follow(lines: readonly [Line, ...Line[]], option: Block, copied: readon
 function unreachedPlaces(option: Block, copied: readonly Source[]): Set<string> {
   const { commands, gaps } = follow([commandLineOf(option, '"$state"')], option, copied);
   if (gaps.length > 0) return new Set();
-  const byPlace = [...groupBy(commands, ({ at }) => placeText(at))];
+  const byPlace = [...Map.groupBy(commands, ({ at }) => placeText(at))];
   return new Set(byPlace.flatMap(([place, own]) => (own.every(({ runs }) => runs === 'never') ? place : [])));
 }
 

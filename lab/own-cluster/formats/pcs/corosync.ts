@@ -1,7 +1,6 @@
 // Works out what pcs writes to corosync.conf.
 import type { Line, Option, Place } from '../../source.ts';
 import type { Corosync, Section } from '../../model/corosync.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import type { PcsSetup } from './setup.ts';
 import type { PcsCommand } from '../../model/cib.ts';
 
@@ -141,7 +140,7 @@ function nodeSectionOf({ name, addresses, at }: PcsSetup['nodes'][number]): Sect
 
 /** Sorts options into their sections. There is always one for the quorum. */
 function sectionsWith(options: readonly Option[], at: Place): Section[] {
-  const byPath = groupBy(options, ({ name }) => name.replace(/\.\w+$/, ''));
+  const byPath = Map.groupBy(options, ({ name }) => name.replace(/\.\w+$/, ''));
   return [...new Set(['quorum', ...byPath.keys()])].map((path) => {
     const own = (byPath.get(path) ?? []).map((each) => ({ ...each, name: each.name.slice(path.length + 1) }));
     return { path, options: own, at: own[0]?.at ?? at };

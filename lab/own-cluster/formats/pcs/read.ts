@@ -3,7 +3,6 @@ import { changesCluster, pcsArgumentsOf } from '../../shell/cluster-commands.ts'
 import { argumentsOf, textsOf, type ShellCommand } from '../../model/shell-command.ts';
 import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../../shell/left-out.ts';
 import type { Line, Place, Source } from '../../source.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { withoutSecretsOfScript } from '../../shell/expansions.ts';
 import { isSecretName, secretStandIn, withoutSecrets } from '../../../util/text/secrets.ts';
 import { quorumCommand, unreadOptionsOf } from './corosync.ts';
@@ -86,7 +85,7 @@ function withoutSecretWords(command: ShellCommand, mask: (text: string) => strin
 }
 
 function expandedLines({ words }: ShellCommand, file: string): Line[] {
-  const byLine = groupBy(words, ({ line }) => String(line));
+  const byLine = Map.groupBy(words, ({ line }) => String(line));
   return [...byLine.values()].map((own) => ({
     text: textsOf(own).join(' '),
     at: { file, line: own[0].line },

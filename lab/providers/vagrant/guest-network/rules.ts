@@ -14,7 +14,6 @@ import { shellQuote } from '../../../util/programs/shell-quote.ts';
 import { validJson, schemaProblems } from '../../../util/input/strict-schema.ts';
 import type { Node } from '../../../machines/topology.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
-import { groupBy } from '../../../util/group-by.ts';
 
 /**
  * Time limit for adding or removing a rule. Emulated guests are slow, and a removal waits up to 5 s for
@@ -245,7 +244,7 @@ export function parseList(stdout: string): ActiveRule[] {
 
 /** Merges the entries of a rule that several receivers report. */
 function merge(parts: readonly ActiveRule[]): ActiveRule[] {
-  return [...groupBy(parts, ({ id }) => id).values()].map((entries) => ({
+  return [...Map.groupBy(parts, ({ id }) => id).values()].map((entries) => ({
     ...entries[0],
     hits: entries.reduce((sum, { hits }) => sum + hits, 0),
     expiresInMs: Math.max(...entries.map(({ expiresInMs }) => expiresInMs)),

@@ -1,6 +1,5 @@
 import type { PlanStep } from '../../../../lab/stack/plans/plan.ts';
 import { listed } from '../../../../lab/util/text/counted.ts';
-import { groupBy } from '../../../../lab/util/group-by.ts';
 import { file } from '../../../parts/guest/steps.ts';
 import { NoTwinError } from '../../basics/input.ts';
 import type { Layout } from '../../layout/layout.ts';
@@ -24,7 +23,7 @@ const missingSettingHint = 'set it in lvm.conf on every server; if lvmlocal.conf
  * @throws NoTwinError if the user's lvm.conf keeps an agent from activating its volume group
  */
 export function lvmConfSteps(layout: Layout, groups: readonly VolumeGroup[], devices: string): PlanStep[] {
-  const byText = groupBy(layout.servers, ({ configuration }) => {
+  const byText = Map.groupBy(layout.servers, ({ configuration }) => {
     const own = lvmSettingsOf(configuration);
     reportUnused(layout, own, groups);
     const hasFile = configuration.sources.some(({ kind }) => kind === 'lvm');

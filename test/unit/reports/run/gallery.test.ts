@@ -9,7 +9,6 @@ import { sum } from '../../../../lab/results/figures.ts';
 import { phaseLabel } from '../../../../lab/results/phases.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { summaryOf } from '../../../../lab/results/summarise.ts';
-import { groupBy } from '../../../../lab/util/group-by.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
@@ -68,7 +67,7 @@ function expectSamePhases(record: RunRecord, html: string): void {
       Number(seconds),
     ]),
   );
-  const byName = groupBy(record.phases, ({ name }) => name);
+  const byName = Map.groupBy(record.phases, ({ name }) => name);
   expect([...inCsv.keys()]).to.have.members([...byName.keys()]);
   for (const [name, same] of byName)
     expect(inCsv.get(name)).to.be.closeTo(sum(same.map(({ seconds }) => seconds ?? 0)), 0.002);
