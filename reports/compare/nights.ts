@@ -14,7 +14,8 @@ import {
   type SecondsPair,
 } from './runs.ts';
 import { phaseChanges, phaseMedians, type PhaseChange } from '../night/phases.ts';
-import { distributionOf, sumByName } from '../../lab/util/statistics.ts';
+import { distributionOf } from '../../lab/util/distribution.ts';
+import { sumByName } from '../../lab/util/statistics.ts';
 import { countVerdicts } from '../run/verdict.ts';
 import { highest, sum } from '../../lab/results/figures.ts';
 

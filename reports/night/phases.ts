@@ -1,5 +1,6 @@
 import type { PhaseSummary, RunSummary } from '../../lab/results/run-summary.ts';
-import { distributionOf, thousandths } from '../../lab/util/statistics.ts';
+import { distributionOf } from '../../lab/util/distribution.ts';
+import { thousandths } from '../../lab/util/statistics.ts';
 
 /**
  * Returns the median of each phase of the first window, ignoring runs that missed its end. `governedBy` is

@@ -4,7 +4,7 @@ import type { NightReport } from '../../lab/results/nights/night-report.ts';
 import type { Verdict } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { counted } from '../../lab/util/text/counted.ts';
-import { distributionOf } from '../../lab/util/statistics.ts';
+import { distributionOf } from '../../lab/util/distribution.ts';
 import type { Badge } from '../document/model.ts';
 import { shownVerdict } from '../run/verdict.ts';
 import { signedPercent, signedSeconds } from '../shared/figures.ts';

@@ -1,7 +1,7 @@
 import { shortSeconds } from '../../lab/results/figures.ts';
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
-import type { Distribution } from '../../lab/util/statistics.ts';
+import type { Distribution } from '../../lab/util/distribution.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { line, paragraphs, section } from '../document/blocks.ts';
 import { only } from '../document/formats.ts';

@@ -2,7 +2,7 @@ import { hostClassOf } from '../../lab/results/host-class.ts';
 import { summedByName } from '../../lab/results/phases.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
-import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
+import { distributionOf, type Distribution } from '../../lab/util/distribution.ts';
 import { countVerdicts, shownVerdict } from '../run/verdict.ts';
 import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';

@@ -3,7 +3,7 @@ import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { standingOf, type Standing } from '../run/explain/prediction.ts';
 import { UsageError } from '../../lab/util/errors.ts';
-import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
+import { distributionOf, type Distribution } from '../../lab/util/distribution.ts';
 import { countVerdicts, shownVerdict } from '../run/verdict.ts';
 import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
 import { seedsOf, summarisePhases, type PhaseSummary } from '../repeats/repeats.ts';

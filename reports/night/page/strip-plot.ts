@@ -1,5 +1,5 @@
 import { shortSeconds } from '../../../lab/results/figures.ts';
-import { distributionOf, type Distribution } from '../../../lab/util/statistics.ts';
+import { distributionOf, type Distribution } from '../../../lab/util/distribution.ts';
 import { counted } from '../../../lab/util/text/counted.ts';
 import { chartHeight, chartWidth, valueAxis } from '../../shared/chart-axis.ts';
 import { h, type Fragment, type Html } from '../../shared/html.ts';

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { distributionOf, median, sumByName } from '../../../lab/util/statistics.ts';
+import { distributionOf } from '../../../lab/util/distribution.ts';
+import { median, sumByName } from '../../../lab/util/statistics.ts';
 
 describe('a distribution', () => {
   it('has median, quartiles and extremes, whatever the order', () => {

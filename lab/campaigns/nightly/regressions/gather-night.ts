@@ -8,7 +8,7 @@ import { inOrderOfHistory, inOrderOfPlan, measuredRuns, type Night } from '../..
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { UnreadableRun } from '../../../results/store.ts';
 import { nightNamed } from '../../../store/night-files.ts';
-import { distributionOf } from '../../../util/statistics.ts';
+import { distributionOf } from '../../../util/distribution.ts';
 
 /** The number of nights in a sparkline, including the current night. */
 const trendNights = 30;
