@@ -78,8 +78,8 @@ export const applicationSettings: readonly Setting[] = definitions.map(([name, d
 }));
 
 export function allSettingsOf({ settings }: Pick<Stack, 'settings'>): Setting[] {
-  const others = applicationSettings.filter(({ name }) => settings.every((own) => own.name !== name));
-  return [...settings, ...others];
+  const own = new Set(settings.map(({ name }) => name));
+  return [...settings, ...applicationSettings.filter(({ name }) => !own.has(name))];
 }
 
 /** Returns true for a setting that can change without building the cluster again. */

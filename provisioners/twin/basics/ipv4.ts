@@ -19,13 +19,13 @@ export function prefixOfMask(mask: string | undefined): number | undefined {
 export function takeAddress(address: string, prefix: number, taken: Set<string>): string | undefined {
   const searchPrefix = Math.max(prefix, 24);
   const hosts = 2 ** (32 - searchPrefix) - 2;
-  const all =
-    hosts < 1
-      ? [address]
-      : Array.from({ length: hosts }, (_, n) => nthAddress(address, searchPrefix, 1 + ((n + 10) % hosts)));
-  const free = all.find((each) => !taken.has(each));
-  if (free !== undefined) taken.add(free);
-  return free;
+  for (let n = 0; n < Math.max(hosts, 1); n++) {
+    const candidate = hosts < 1 ? address : nthAddress(address, searchPrefix, 1 + ((n + 10) % hosts));
+    if (taken.has(candidate)) continue;
+    taken.add(candidate);
+    return candidate;
+  }
+  return undefined;
 }
 
 /** Returns whether `address` is in the subnet of the given network. */
