@@ -2,7 +2,7 @@ import { BlockList, isIP, isIPv4 } from 'node:net';
 import type { Configuration, OwnCluster } from '../cluster.ts';
 import type { Resource } from '../model/resource.ts';
 import { wordsOf } from '../model/heartbeat.ts';
-import { hostEntriesOf } from '../formats/hosts.ts';
+import { hostEntriesOf } from '../formats/hosts/read.ts';
 import { hasPlaceholder } from '../placeholders.ts';
 import { clusterMembersOf, corosyncOf, nodeLists, shortName } from '../nodes.ts';
 import { resourcesOf } from '../resources.ts';

@@ -1,6 +1,6 @@
 // Finds what a twin would correct, so that a pass of the twin says nothing about it.
 import type { Configuration } from '../cluster.ts';
-import { hostEntriesOf } from '../formats/hosts.ts';
+import { hostEntriesOf } from '../formats/hosts/read.ts';
 import { peerNamesOf } from '../nodes.ts';
 import { hasBug, mayHaveBug, packagedBugs, type PackagedBug } from '../packaged-bugs.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';

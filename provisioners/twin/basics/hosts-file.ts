@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
-import { hostEntriesOf } from '../../../lab/own-cluster/formats/hosts.ts';
+import { hostEntriesOf } from '../../../lab/own-cluster/formats/hosts/read.ts';
 import { memoised } from '../../../lab/util/memoised.ts';
 
 /** The first address of each name, which is in lower case. */

@@ -3,7 +3,7 @@ import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { quorumDeviceOf } from '../../../lab/own-cluster/fencing.ts';
 import { sectionsOf } from '../../../lab/own-cluster/model/corosync.ts';
 import { wordsOf } from '../../../lab/own-cluster/model/heartbeat.ts';
-import { hostEntriesOf } from '../../../lab/own-cluster/formats/hosts.ts';
+import { hostEntriesOf } from '../../../lab/own-cluster/formats/hosts/read.ts';
 import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
 import { resourcesOf, paramsOf } from '../../../lab/own-cluster/resources.ts';
 import type { Option } from '../../../lab/own-cluster/source.ts';

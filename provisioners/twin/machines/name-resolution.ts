@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
-import { hostEntriesOf, type HostEntry } from '../../../lab/own-cluster/formats/hosts.ts';
+import { hostEntriesOf, type HostEntry } from '../../../lab/own-cluster/formats/hosts/read.ts';
 import { peerNamesOf } from '../../../lab/own-cluster/nodes.ts';
 import { exportsOf } from '../../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';

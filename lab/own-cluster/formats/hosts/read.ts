@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
-import type { Configuration } from '../cluster.ts';
-import { sourcesOf, statementsOf, type Place, type Source } from '../source.ts';
-import { memoised } from '../../util/memoised.ts';
+import type { Configuration } from '../../cluster.ts';
+import { sourcesOf, statementsOf, type Place, type Source } from '../../source.ts';
+import { memoised } from '../../../util/memoised.ts';
 
 /** A line of the user's /etc/hosts. */
 export interface HostEntry {
