@@ -20,6 +20,9 @@ const isCommand = (file: string): boolean => file.startsWith('lab/cli/commands/'
 const commandLists = [commandLoader, 'lab/cli/help.ts'];
 const mayNameCommands = (file: string): boolean => /^(?:test|docs|examples)\/|\.md$/.test(file);
 
+/** The name of a command begins a string, or follows `lab` or an option. */
+const typedWord = /(?<=['"`]|\blab |--[\w-]+ (?:\w+ )?)\w+(?=['"`\s])/g;
+
 const isCode = (file: string): boolean => /\.[jt]s$/.test(file);
 const isProduct = (file: string): boolean => /^(?:lab|provisioners|reports|scenarios)\//.test(file);
 
@@ -73,7 +76,7 @@ export function inputsOf(tests: readonly string[], project: Project): Map<string
   /** Returns the commands that a test can type because it has this file: those that the file names. */
   function commandsIn(file: string): string[] {
     if (graph.get(file)?.some((each) => commandLists.includes(each))) return commands;
-    const words = new Set(project.get(file)?.toString().match(/\w+/g));
+    const words = new Set(project.get(file)?.toString().match(typedWord));
     return commands.filter((command) => words.has(posix.basename(command, '.ts')));
   }
 

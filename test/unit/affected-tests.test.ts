@@ -21,7 +21,8 @@ const files: Record<string, string> = {
   'lab/run/types.ts': '',
   'test/fixtures/gallery/run.json': '',
   'test/unit/writer.test.ts': "import { write } from '../../lab/run/writer.ts';",
-  'test/unit/process.test.ts': "run(join(import.meta.dirname, '..', '../bin/lab.js'), 'up');",
+  'test/unit/process.test.ts':
+    "run(join(import.meta.dirname, '..', '../bin/lab.js'), '--json up'); // not down",
   'test/unit/help.test.ts': "import { knownCommands } from '../../lab/cli/load-commands.ts';",
   'test/unit/gallery.test.ts': 'read(new URL(`../fixtures/gallery/${name}.json`, import.meta.url));',
   'test/unit/pages.test.ts':

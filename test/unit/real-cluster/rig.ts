@@ -8,14 +8,17 @@ import { waitFor } from '../../../lab/util/time/wait.ts';
  * @param filter a command through which the input of the remote program passes
  */
 export function fakeNetwork(folder: string, filter?: string) {
+  const writeScript = (file: string, script: string) => {
+    writeFileSync(join(folder, file), `#!/bin/bash\n${script}\n`, { mode: 0o755 });
+  };
   const install = (name: string, script: string) => {
-    writeFileSync(join(folder, 'bin', name), `#!/bin/bash\n${script}\n`, { mode: 0o755 });
+    writeScript(`bin/${name}`, script);
   };
   for (const name of ['bin', 'tmp', 'share']) mkdirSync(join(folder, name));
   const cutFile = join(folder, 'cut');
   const pidsFile = join(folder, 'pids');
-  install(
-    'ssh',
+  writeScript(
+    'bin/ssh',
     `if [ "\${*: -2:1}" = nowhere ] || [ -e '${cutFile}' ]; then echo 'ssh: connect: No route to host' >&2; exit 255; fi
      echo $$ >>'${pidsFile}'; printf 'Welcome'
      exec \${*: -1} ${filter === undefined ? '' : `< <(${filter})`}`,
