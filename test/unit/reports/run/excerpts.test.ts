@@ -73,14 +73,13 @@ describe("excerpts of the user's files", () => {
     expect(renderTerminal({ ...record, verdict: 'pass' }, layout, scripts)).not.to.contain('flock');
   });
 
-  it('takes only the room that the story leaves on the screen', () => {
-    const scripts = scriptsOf({ 'start.sh': filler(9), nightly: filler(10), orders: filler(11) });
-    const heightOf = (report: string) => report.trimEnd().split('\n').length;
-    const names = Object.keys(causes).filter((each) => !each.startsWith('inspected-'));
-    for (const name of names.slice(-40)) {
+  const names = Object.keys(causes).filter((each) => !each.startsWith('inspected-'));
+  for (const name of names.slice(-40))
+    it(`takes only the room that the story leaves on the screen: ${name}`, () => {
+      const scripts = scriptsOf({ 'start.sh': filler(9), nightly: filler(10), orders: filler(11) });
+      const heightOf = (report: string) => report.trimEnd().split('\n').length;
       const record = galleryRun(name);
       const room = Math.max(26, heightOf(renderTerminal(record, layout)));
-      expect(heightOf(renderTerminal(record, layout, scripts)), name).to.be.at.most(room);
-    }
-  });
+      expect(heightOf(renderTerminal(record, layout, scripts))).to.be.at.most(room);
+    });
 });

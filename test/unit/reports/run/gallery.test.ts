@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect } from 'chai';
+import { judgedAgain } from '../../../../lab/cli/results/records.ts';
 import { lockCauseOf } from '../../../../lab/explain/harms/lost-lock.ts';
 import { lossCauseOf } from '../../../../lab/explain/harms/lost-writes.ts';
 import { twoActiveOf } from '../../../../lab/explain/harms/two-active.ts';
@@ -97,6 +98,30 @@ function expectSameCauses(record: RunRecord): void {
   }
 }
 
+const prefix = 'own-';
+
+function withFaults(record: RunRecord, change: 'renamed' | 'without effects'): RunRecord {
+  const nameOf = (name = ''): string => `${prefix}${name}`;
+  const lost = change === 'without effects' ? { effects: undefined } : {};
+  const faults = record.faults.map((fault) => ({ ...fault, ...lost, name: nameOf(fault.name) }));
+  const events = record.events.map((event) =>
+    event.kind.startsWith('fault-') && event.subject !== undefined
+      ? { ...event, ...lost, subject: nameOf(event.subject) }
+      : event,
+  );
+  return judgedAgain({ ...record, faults, events });
+}
+
+function conclusionsOf(record: RunRecord) {
+  return {
+    verdict: record.verdict,
+    checks: record.checks.map(({ name, verdict }) => `${name}: ${verdict}`),
+    phases: record.windows.map(({ phases }) => phases),
+    loss: lossCauseOf(record)?.id,
+    summary: verdictSentence(record).replaceAll(prefix, ''),
+  };
+}
+
 describe('the gallery of real failures', () => {
   it('has the true cause of each record', () => {
     const files = readdirSync(new URL('../../../fixtures/gallery', import.meta.url));
@@ -132,7 +157,16 @@ describe('the gallery of real failures', () => {
       expectExactCover(record);
       expectSamePhases(record, renderHtml(record));
       expectSameCauses(record);
+      expect(conclusionsOf(withFaults(record, 'renamed')), 'with other names of the faults').to.deep.equal(
+        conclusionsOf(record),
+      );
     });
+
+  it('judges faults by their effects: a full disk that does not say so fails', () => {
+    const record = galleryRun('full-disk');
+    expect(record.verdict).to.equal('pass');
+    expect(withFaults(record, 'without effects').verdict).to.equal('fail');
+  });
 
   for (const name of Object.keys(causes).filter((each) => each.startsWith('inspected-')))
     it(`has the wording of its golden file: ${name}`, () => {
