@@ -13,7 +13,8 @@ export type Fragment = Html | string | number | null | undefined | false | reado
  * quoted in the template.
  */
 export function h(strings: TemplateStringsArray, ...values: readonly Fragment[]): Html {
-  return raw(strings.map((string, i) => string + render(values[i])).join(''));
+  // Unlike `join`, `+` does not copy the text, which would happen again at each level of nested markup.
+  return raw(strings.reduce((text, string, i) => text + render(values[i - 1]) + string));
 }
 
 /** Marks text as markup. Never use it for text from a record. */
@@ -42,7 +43,7 @@ function render(value: Fragment): string {
   if (typeof value === 'string') return escape(value);
   if (typeof value === 'number') return String(value);
   if (markup in value) return value[markup];
-  return value.map(render).join('');
+  return value.reduce<string>((text, each) => text + render(each), '');
 }
 
 const entities: Readonly<Record<string, string>> = {
@@ -54,11 +55,9 @@ const entities: Readonly<Record<string, string>> = {
   '`': '&#96;',
 };
 
-/**
- * Escapes text for content and quoted attributes. Control characters and bidirectional controls become `�`.
- */
+const unsafe = /[[&<>"'`\p{Cc}\p{Bidi_Control}]--[\n\t]]/gv;
+
+/** Escapes text for content and quoted attributes. Control characters and bidirectional controls become `�`. */
 function escape(text: string): string {
-  return text
-    .replace(/(?![\n\t])\p{Cc}|\p{Bidi_Control}/gu, '\ufffd')
-    .replace(/[&<>"'`]/g, (character) => entities[character] ?? '');
+  return text.replace(unsafe, (character) => entities[character] ?? '\ufffd');
 }

@@ -20,6 +20,10 @@ describe('the template of markup', () => {
     expect(htmlText(h`${'a\u0000\u001b\u202eb\nc'}`)).to.equal('a\ufffd\ufffd\ufffdb\nc');
   });
 
+  it('keeps tabs, but not carriage returns', () => {
+    expect(htmlText(h`${'a\tb\r<'}`)).to.equal('a\tb\ufffd&lt;');
+  });
+
   it('is not fooled by an object that looks like markup', () => {
     const forged: unknown = JSON.parse('{"markup":"<script>"}');
     expect(() => htmlText(h`${forged as string}`)).to.throw(TypeError);
