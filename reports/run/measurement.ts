@@ -84,7 +84,7 @@ function whenInOutage(atMs: number, record: RunRecord): string {
   return `at ${moment(atMs)}, ${shortSeconds(inStallMs / 1000)} into the stall`;
 }
 
-export function notCheckedSentence({ notChecked }: Measurement): string {
+function notCheckedSentence({ notChecked }: Measurement): string {
   return `Not checked: ${notChecked.map(({ what, why }) => `${what} (${why})`).join('; ')}.`;
 }
 

@@ -10,7 +10,7 @@ import type { RunRecord } from '../../lab/results/record.ts';
 import { roundSeconds } from '../shared/figures.ts';
 
 /** Shows milliseconds if the figure would otherwise look like an objective that it has missed. */
-export function figureInWords({ seconds, isLowerBound }: Figure, objectiveSeconds = NaN): string {
+function figureInWords({ seconds, isLowerBound }: Figure, objectiveSeconds = NaN): string {
   const isClose = seconds > objectiveSeconds && seconds - objectiveSeconds < (seconds < 99 ? 0.05 : 0.5);
   const length = seconds === 0 || isClose ? roundSeconds(seconds) : shortSeconds(seconds);
   return isLowerBound ? `at least ${length}` : length;

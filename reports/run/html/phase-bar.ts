@@ -5,11 +5,11 @@ import { h, type Html } from '../../shared/html.ts';
 import type { PhasePart } from '../phase-parts.ts';
 
 /** Draws a stall as a bar that is divided into its phases. */
-export function phaseBar(parts: readonly PhasePart[], seconds: number, id: string): Html {
+export function phaseBar(parts: readonly PhasePart[], seconds: number): Html {
   const drawn = parts.filter((part) => part.ms !== null);
   const inWords = drawn.map((part) => `${part.label} ${exactSeconds((part.ms ?? 0) / 1000)}`).join(', ');
   const ticks = seconds <= 0 ? [] : timeTicks(seconds * 1000, 6);
-  return h`<div class="phases" role="img" aria-label="${`${exactSeconds(seconds)} in phases: ${inWords}`}" data-window="${id}">
+  return h`<div class="phases" role="img" aria-label="${`${exactSeconds(seconds)} in phases: ${inWords}`}">
 <div class="bar">${drawn.map(
     (part) =>
       h`<span class="part ${colourOf(part)}${part.observed && part.includes.length > 0 && ' mixed'}" style="${`flex-grow:${(part.share * 1000).toFixed(3)}`}" title="${`${part.label} ${exactSeconds((part.ms ?? 0) / 1000)}`}"><b>${part.number}</b><i>${part.label}</i></span>`,

@@ -82,7 +82,7 @@ function failedWriteSection({ clients }: RunRecord): Content {
 const maxGapMs = 1000;
 
 /** A period in which a client got errors instead of blocking, from the first error to the last. */
-export interface ErrorStretch {
+interface ErrorStretch {
   error: string;
   fromMs: number;
   toMs: number;

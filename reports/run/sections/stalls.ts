@@ -85,17 +85,16 @@ export function stallSection(record: RunRecord): Content {
 }
 
 function lockCard({ phases, seconds, client, open }: LockWait): Card {
-  const id = 'lock-wait';
   const parts = phaseParts({ phases, stallSeconds: seconds });
   return {
-    id,
+    id: 'lock-wait',
     title: [styled('name', 'locks'), ' no client could lock a file'],
     summary: [
       strong(exactSeconds(seconds)),
       ` on ${client}`,
       open && ', still waiting at the end of the run',
     ],
-    content: [figure(phaseBar(parts, seconds, id)), legend(parts, 'Wait', seconds)],
+    content: [figure(phaseBar(parts, seconds)), legend(parts, 'Wait', seconds)],
   };
 }
 
@@ -116,7 +115,7 @@ function stallCard(window: Window, id: string, record: RunRecord): Card {
     ...hostSentences(window, record),
   ];
   const content = [
-    parts.length > 0 ? figure(phaseBar(parts, seconds, id)) : note('No phases were recorded for this stall.'),
+    parts.length > 0 ? figure(phaseBar(parts, seconds)) : note('No phases were recorded for this stall.'),
     legend(parts, 'Stall', seconds),
     paragraphs([includesRepairSentence(window, record), unavoidableStallSentence(window, record)]),
     hasLimit(window) && budgetGroup(window, seconds),
