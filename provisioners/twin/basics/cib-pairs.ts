@@ -1,3 +1,4 @@
+import { twinSetId } from '../../../lab/own-cluster/formats/cib/pairs.ts';
 import { attribute, childrenOf, element, type Element } from '../../../lab/util/xml/element.ts';
 
 /** Sets nvpairs of a CIB element. `tag` is the tag of the set that holds them, e.g. meta_attributes. */
@@ -6,7 +7,7 @@ export function setPairs(
   values: Readonly<Record<string, string>>,
   tag = 'instance_attributes',
 ): Element {
-  const id = `lab-${attribute(owner, 'id') || owner.tag}-${tag}`;
+  const id = twinSetId(attribute(owner, 'id') || owner.tag, tag);
   for (const [name, value] of Object.entries(values)) {
     removePairs(owner, (each) => each === name, tag);
     // Use a set without a rule, so that the pair applies always and on every node.

@@ -16,13 +16,18 @@ import { parseXml, type ParsedElement } from '../../../util/xml/parse.ts';
 interface Document {
   text: string;
   nodes: ParsedElement[];
+  newSetId: typeof usualSetId;
 }
 
-export function editCibXml(text: string, edit: CibEdit): Splice[] {
+function usualSetId(owner: string, tag: string): string {
+  return tag === 'cluster_property_set' ? 'cib-bootstrap-options' : `${owner}-${tag}`;
+}
+
+export function editCibXml(text: string, edit: CibEdit, newSetId = usualSetId): Splice[] {
   // The fields of an ERB template look like tags.
   const root = parseXml(text.replace(/<%[^%]*%>/g, (field) => ' '.repeat(field.length)));
   if (root === undefined) throw new CannotEdit('The XML is incomplete.');
-  const document = { text, nodes: withDescendants(root) };
+  const document = { text, nodes: withDescendants(root), newSetId };
   switch (edit.kind) {
     case 'property':
       return setPair(document, sectionOf(document, 'crm_config'), 'cluster_property_set', edit);
@@ -82,7 +87,7 @@ function unusedId({ nodes }: Document, wanted: string): string {
 }
 
 function newSet(document: Document, owner: string, tag: string, { name, value }: Pair): Element {
-  const id = unusedId(document, tag === 'cluster_property_set' ? 'cib-bootstrap-options' : `${owner}-${tag}`);
+  const id = unusedId(document, document.newSetId(owner, tag));
   return element(tag, { id }, element('nvpair', { id: unusedId(document, `${id}-${name}`), name, value }));
 }
 

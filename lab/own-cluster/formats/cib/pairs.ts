@@ -15,6 +15,12 @@ export function setsOf(parent: Element | undefined, tag: string): Element[] {
   return childrenOf(parent, tag).toSorted((a, b) => rankOf(b) - rankOf(a));
 }
 
+/**
+ * Returns the id of a set that only a twin has. It must not depend on whether a setting or a stand-in creates
+ * the set: a running twin merges the new CIB into its own, where an nvpair in two sets would repeat its id.
+ */
+export const twinSetId = (owner: string, tag: string): string => `lab-${owner}-${tag}`;
+
 /** Returns the effective value for each name, which is the first one in order of precedence. */
 export function pairsOf(
   parent: Element | undefined,

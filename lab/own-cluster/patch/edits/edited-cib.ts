@@ -2,6 +2,7 @@
 import { xmlOf } from '../../../util/xml/element.ts';
 import { parseXml } from '../../../util/xml/parse.ts';
 import { editCibXml } from '../../formats/cib/edit.ts';
+import { twinSetId } from '../../formats/cib/pairs.ts';
 import type { OptionPlaces } from '../../formats/cib/places.ts';
 import { optionsIn } from '../../formats/cib/read.ts';
 import type { CibEdit } from '../../formats/edit.ts';
@@ -11,7 +12,7 @@ import { firstLineOf, optionOf, type Option, type Place } from '../../source.ts'
 
 /** @throws CannotEdit */
 export function editedXml({ configuration }: Cib, edits: readonly CibEdit[]): string {
-  return edits.reduce((text, edit) => spliced(text, editCibXml(text, edit)), xmlOf(configuration));
+  return edits.reduce((text, edit) => spliced(text, editCibXml(text, edit, twinSetId)), xmlOf(configuration));
 }
 
 /** What the tools have said about the user's files stays as it is. */

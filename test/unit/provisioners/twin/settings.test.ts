@@ -1,6 +1,8 @@
 import { expect } from 'chai';
 import type { Settings } from '../../../../lab/stack.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
+import { attribute, type Element } from '../../../../lab/util/xml/element.ts';
+import { parseXml } from '../../../../lab/util/xml/parse.ts';
 import { below, edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { inPcsConfig } from '../../own-cluster/patch/clusters.ts';
@@ -111,6 +113,17 @@ describe('the settings of a twin', function () {
     };
     expect(await deadtimes({ keepalive: 2 })).to.deep.equal(['deadtime=12', '12', '14']);
     expect(await deadtimes({ deadtime: 12 })).to.deep.equal(['', '12', '12']);
+  });
+
+  it('move no element of the CIB into another set, because a running twin merges the CIBs', async () => {
+    const pathsIn = (parent: Element | undefined): string[] =>
+      (parent?.children ?? []).flatMap((child) =>
+        ['', ...pathsIn(child)].map((path) => `/${attribute(child, 'id') || child.tag}${path}`),
+      );
+    const pathsWith = async (set: Settings) =>
+      pathsIn(parseXml((await twin(filesOf('lost-locks'), set)).file('nfs1', 'lab-cib.xml')));
+    const live = { 'property.stonith-timeout': '44s', 'power-nfs2.pcmk_delay_max': '3s' };
+    expect(await pathsWith(live)).to.include.members(await pathsWith({}));
   });
 
   it('have the findings of the cluster that they make', async () => {
