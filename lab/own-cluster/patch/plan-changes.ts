@@ -5,7 +5,7 @@ import { assignmentOf, type FileChange, type Recipe } from './change.ts';
 import { dopdEdits } from './dopd.ts';
 import type { Edit } from '../formats/edit.ts';
 import { portblockEdits } from './portblock.ts';
-import { editsOfSettings } from './edits/setting-edits.ts';
+import { editsOfSettings, withNextVersions } from './edits/setting-edits.ts';
 import { tunablesOf } from './edits/tunables.ts';
 import type { SettingValue } from '../../stack/plans/plan.ts';
 import { UsageError } from '../../util/errors.ts';
@@ -33,7 +33,8 @@ export function stepsOf({ configurations }: OwnCluster, changes: readonly FileCh
         steps.flatMap((step) => step.edits?.[n] ?? []),
       ),
     );
-    steps.push({ change, set, edits: edits[0] && edits.map((each) => each ?? []) });
+    const byServer = edits.map((each) => each ?? []);
+    steps.push({ change, set, edits: edits[0] && withNextVersions(configurations, byServer) });
   };
   const lastValues = new Map(
     changes.flatMap((change) => (change.set ?? []).map((each) => [assignmentOf(each)[0], change])),

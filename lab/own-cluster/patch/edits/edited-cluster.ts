@@ -22,14 +22,16 @@ import { firstLineOf, optionOf, sourcesOf, type Option, type Place, type Source 
 import { editedSource } from './draft.ts';
 import { targetOf } from './edit-targets.ts';
 import { editedCib } from './edited-cib.ts';
-import { editsOfSettings } from './setting-edits.ts';
+import { editsOfSettings, withNextVersions } from './setting-edits.ts';
 import { sectionsOf, type Corosync } from '../../model/corosync.ts';
 
 /** Returns the cluster whose files have these settings on every server. */
 export function editedCluster(cluster: OwnCluster, values: Settings): OwnCluster {
-  const edited = (each: Configuration): Configuration => withEdits(each, editsOfSettings(each, values));
-  const [first, ...others] = cluster.configurations;
-  return { ...cluster, configurations: [edited(first), ...others.map(edited)] };
+  const { configurations } = cluster;
+  const ofSettings = configurations.map((each) => editsOfSettings(each, values));
+  const edits = withNextVersions(configurations, ofSettings);
+  const edited = configurations.map((each, n) => withEdits(each, edits[n] ?? []));
+  return { ...cluster, configurations: edited as OwnCluster['configurations'] };
 }
 
 export function withEdits(configuration: Configuration, edits: readonly OptionEdit[]): Configuration {

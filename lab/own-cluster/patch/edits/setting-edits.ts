@@ -2,7 +2,7 @@
 import type { Settings } from '../../../stack.ts';
 import type { Configuration } from '../../cluster.ts';
 import { nextVersionEdits } from '../../formats/corosync/options.ts';
-import { editsOfKind, type Edit, type OptionEdit } from '../../formats/edit.ts';
+import { editsOfKind, type CorosyncEdit, type Edit, type OptionEdit } from '../../formats/edit.ts';
 import { hasSeveralValues, tunablesOf } from './tunables.ts';
 
 export interface ChangedSetting {
@@ -41,6 +41,14 @@ export function editsOfSettings(
   values: Settings,
   earlier: readonly Edit[] = [],
 ): OptionEdit[] {
-  const edits = changedSettingsOf(configuration, values, earlier).flatMap((each) => each.edits);
-  return editsOfKind(edits, 'corosync').length === 0 ? edits : [...edits, ...nextVersionEdits(configuration)];
+  return changedSettingsOf(configuration, values, earlier).flatMap((each) => each.edits);
+}
+
+/** Raises config_version on all servers if one corosync.conf changes. A server with a lower one cannot join. */
+export function withNextVersions<Some extends Edit>(
+  configurations: readonly Configuration[],
+  editsByServer: Some[][],
+): (Some | CorosyncEdit)[][] {
+  if (editsOfKind(editsByServer.flat(), 'corosync').length === 0) return editsByServer;
+  return configurations.map((each, n) => [...(editsByServer[n] ?? []), ...nextVersionEdits(each)]);
 }

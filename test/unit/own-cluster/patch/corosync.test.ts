@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { edited, filesOf } from '../../../own-clusters/files.ts';
+import { below, edited, filesOf } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { plannedTwin } from '../../provisioners/twin/planned-twin.ts';
 import { changedLines, patched, setting } from './patched.ts';
@@ -32,6 +32,19 @@ describe("a patch of Corosync's timers", function () {
       '-    config_version: 9',
       '+    config_version: 10',
     ]);
+  });
+
+  it('raises config_version on a server that has the value already, or it could not join', async () => {
+    const files = {
+      ...below('nfs1', withVersion(9)),
+      ...below('nfs2', edited(withVersion(9), 'corosync.conf', 'token: 3000', 'token: 4000')),
+    };
+    const twin = await plannedTwin(tools, files, { token: 4000 });
+    const patch = await patched(tools, files, setting('token=4000'));
+    for (const node of ['nfs1', 'nfs2']) {
+      expect(twin.file(node, 'corosync.conf')).to.include('config_version: 10');
+      expect(patch.files[`${node}/corosync.conf`]).to.include('config_version: 10');
+    }
   });
 
   it('leaves config_version alone if it is not in use, or if the file does not change', async () => {
