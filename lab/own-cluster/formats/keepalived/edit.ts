@@ -5,20 +5,33 @@ import { insert, replace, type Splice } from '../splice.ts';
 import { linesIn } from '../tokens.ts';
 import { parseKeepalived } from './syntax.ts';
 
-/** Sets an option of a vrrp_script, or of every vrrp_instance. */
-export function editKeepalived(text: string, edit: KeepalivedEdit): Splice[] {
+/**
+ * Sets an option of a vrrp_script, or of every vrrp_instance.
+ * @param blocksWithOption the names of those that have the option, maybe in a file that they include
+ */
+export function editKeepalived(
+  text: string,
+  edit: KeepalivedEdit,
+  blocksWithOption: readonly string[] = [],
+): Splice[] {
   const { script, name, value } = edit;
   if (name === 'nopreempt' && !isOn(value)) return [];
   const { blocks } = parseKeepalived(linesIn(text));
-  return blocksNamed(blocks, script === undefined ? 'vrrp_instance' : 'vrrp_script')
-    .filter((block) => script === undefined || wordOf(block, 1) === script)
-    .flatMap((block) => setOption(text, block, edit));
+  const owners = blocksNamed(blocks, script === undefined ? 'vrrp_instance' : 'vrrp_script').filter(
+    (block) => script === undefined || wordOf(block, 1) === script,
+  );
+  // In a file that a block includes, its options are at the top level.
+  const written = blocksNamed([...blocks, ...owners.flatMap(({ children }) => children)], name);
+  const lacking = owners.filter(
+    (block) => blocksNamed(block.children, name).length === 0 && !blocksWithOption.includes(wordOf(block, 1)),
+  );
+  return [
+    ...(name === 'nopreempt' ? [] : written.map((each) => replace(valueSpan(each), value))),
+    ...lacking.flatMap((block) => addOption(text, block, edit)),
+  ];
 }
 
-function setOption(text: string, block: BlockNode, { name, value }: KeepalivedEdit): Splice[] {
-  const written = blocksNamed(block.children, name);
-  if (written.length > 0)
-    return name === 'nopreempt' ? [] : written.map((each) => replace(valueSpan(each), value));
+function addOption(text: string, block: BlockNode, { name, value }: KeepalivedEdit): Splice[] {
   const line = name === 'nopreempt' ? name : `${name} ${value}`;
   // keepalived ignores nopreempt and preempt_delay with `state MASTER`.
   const asBackup = blocksNamed(name.includes('preempt') ? block.children : [], 'state')

@@ -2,7 +2,13 @@
 import type { Configuration } from '../../cluster.ts';
 import { optionOf, sourcesOf, type Source, linesOf, type Line } from '../../source.ts';
 import { drbdVersionOf } from '../../formats/drbd/version.ts';
-import { CannotEdit, type CibEdit, type Edit, type NfsEdit } from '../../formats/edit.ts';
+import {
+  CannotEdit,
+  type CibEdit,
+  type Edit,
+  type KeepalivedEdit,
+  type NfsEdit,
+} from '../../formats/edit.ts';
 import { editCorosync } from '../../formats/corosync/edit.ts';
 import { editDrbd, resourcesWithOption } from '../../formats/drbd/edit.ts';
 import { editHaCf, editHaresources } from '../../formats/heartbeat/edit.ts';
@@ -39,11 +45,7 @@ export function targetOf(configuration: Configuration, edit: Exclude<Edit, CibEd
       return { name: "DRBD's configuration", sources, editor: (text) => editDrbd(text, edit, context) };
     }
     case 'keepalived':
-      return {
-        name: 'keepalived.conf',
-        sources: keepalivedFiles(configuration),
-        editor: (text) => editKeepalived(text, edit),
-      };
+      return keepalivedTarget(configuration, edit);
     case 'ha.cf':
       return ofKind('ha.cf', 'ha.cf', (text) => editHaCf(text, edit));
     case 'haresources':
@@ -60,6 +62,22 @@ export function targetOf(configuration: Configuration, edit: Exclude<Edit, CibEd
       throw new CannotEdit(`lab can neither write ${setting} into your files, nor give commands for it.`);
     }
   }
+}
+
+function keepalivedTarget(configuration: Configuration, edit: KeepalivedEdit): Target {
+  const { instances = [], checks = [] } = configuration.keepalived ?? {};
+  const owners = edit.script === undefined ? instances : checks.filter(({ name }) => name === edit.script);
+  const withOption = owners.filter(({ options }) => optionOf(options, edit.name) !== undefined);
+  const names = withOption.map(({ name }) => name);
+  // A file that another script includes may have an option of the same name.
+  const isConcerned = ({ file }: Source): boolean =>
+    withOption.length < owners.length ||
+    withOption.some(({ options }) => options.some(({ name, at }) => name === edit.name && at.file === file));
+  return {
+    name: 'keepalived.conf',
+    sources: keepalivedFiles(configuration).filter(isConcerned),
+    editor: (text) => editKeepalived(text, edit, names),
+  };
 }
 
 /** Returns keepalived.conf and the files that it includes. */

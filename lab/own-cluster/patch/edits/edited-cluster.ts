@@ -65,8 +65,9 @@ function withEdit(configuration: Configuration, edit: Exclude<OptionEdit, CibEdi
       return { ...edited, drbd: drbd && editedDrbd(configuration, drbd, edit, current) };
     case 'keepalived': {
       const [fstab] = sourcesOf(edited, 'fstab');
+      const copied = sourcesOf(edited, 'verbatim');
       const read =
-        file && readKeepalivedAfter(keepalived?.configTest, file, sourcesOf(edited, 'verbatim'), fstab);
+        keepalived && readKeepalivedAfter(keepalived.configTest, current(keepalived.source), copied, fstab);
       return { ...edited, keepalived: read };
     }
     case 'nfs.conf': {

@@ -42,6 +42,24 @@ describe('the settings of a twin', function () {
       );
     });
 
+    it('for options that a block of keepalived.conf includes from another file', async () => {
+      const check = 'vrrp_script alive {\n  script "/bin/true"\n  include check.conf\n}\n';
+      const files = {
+        ...edited(
+          edited(filesOf('keepalived'), 'keepalived.conf', 'advert_int 1', 'include timers.conf'),
+          'keepalived.conf',
+          'vrrp_instance',
+          `${check}$&`,
+        ),
+        'timers.conf': 'advert_int 3\ntrack_script {\n  alive\n}\n',
+        'check.conf': 'interval 5\n',
+      };
+      const steps = await expectSameTwin(tools, files, ['advert_int=2', 'alive.interval=4']);
+      expect(new Set(JSON.stringify(steps).match(/(?:advert_int|interval) \d+/g))).to.deep.equal(
+        new Set(['advert_int 2', 'interval 4']),
+      );
+    });
+
     it('for the fencing policy of DRBD 9', async () => {
       const files = edited(filesOf('lost-locks'), 'nfs.res', /fencing [\w-]+;|handlers \{[^}]*\}/g, '');
       const ofNine = { ...files, 'proc/drbd': 'version: 9.2.8 (api:2/proto:86-122)\n' };
