@@ -241,6 +241,15 @@ describe('the XML of a CIB', () => {
     expect(edited(text)).to.equal(text.replace("= '1'", "= '9'"));
   });
 
+  it('gets a value with quotes, as nfsd_args may have', () => {
+    const withValue = (value: string): string =>
+      cib(
+        `<crm_config><cluster_property_set><nvpair name="a" value='${value}'/></cluster_property_set></crm_config>`,
+      );
+    const edit = editing((text) => editCibXml(text, { kind: 'property', name: 'a', value: `"b" & 'c'` }));
+    expect(edit(withValue('1'))).to.equal(withValue('&#34;b&#34; &#38; &#39;c&#39;'));
+  });
+
   it('gets a first child in an empty element, however that is written', () => {
     const [short, long] = ['<crm_config />', '<crm_config> </crm_config>'].map((each) => edited(cib(each)));
     expect(short)

@@ -19,10 +19,11 @@ function headEnd(text: string, node: ParsedElement): number {
   return (attributesOf(text, node).at(-1)?.value.to ?? node.from + node.tag.length) + 1;
 }
 
-/** @param value needs no escaping */
 export function setXmlAttribute(text: string, node: ParsedElement, name: string, value: string): Splice {
   const written = attributesOf(text, node).find((each) => each.name === name);
-  return written ? replace(written.value, value) : insert(headEnd(text, node), ` ${name}="${value}"`);
+  // The text may have either kind of quotes.
+  const escaped = value.replace(/[<&"']/g, (character) => `&#${character.charCodeAt(0)};`);
+  return written ? replace(written.value, escaped) : insert(headEnd(text, node), ` ${name}="${escaped}"`);
 }
 
 const indented = (element: Element, indent: string): string => xmlOf(element, indent).trim();
