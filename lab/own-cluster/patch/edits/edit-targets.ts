@@ -70,9 +70,11 @@ function keepalivedTarget(configuration: Configuration, edit: KeepalivedEdit): T
   const withOption = owners.filter(({ options }) => optionOf(options, edit.name) !== undefined);
   const names = withOption.map(({ name }) => name);
   // A file that another script includes may have an option of the same name.
-  const isConcerned = ({ file }: Source): boolean =>
-    withOption.length < owners.length ||
-    withOption.some(({ options }) => options.some(({ name, at }) => name === edit.name && at.file === file));
+  const places = owners.flatMap((owner) => [
+    owner,
+    ...owner.options.filter(({ name }) => name === edit.name),
+  ]);
+  const isConcerned = ({ file }: Source): boolean => places.some(({ at }) => at.file === file);
   return {
     name: 'keepalived.conf',
     sources: keepalivedFiles(configuration).filter(isConcerned),
