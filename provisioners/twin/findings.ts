@@ -1,14 +1,16 @@
-import { askPacemakerAndCorosync } from '../../lab/own-cluster/audit/ask/answers.ts';
+import type { Answers } from '../../lab/own-cluster/audit/ask/answers.ts';
 import { audit } from '../../lab/own-cluster/audit/audit.ts';
 import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { editedCluster } from '../../lab/own-cluster/patch/edits/edited-cluster.ts';
 import { editsOfSettings } from '../../lab/own-cluster/patch/edits/setting-edits.ts';
-import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import { uniformSettings } from '../../lab/results/as-written.ts';
 import type { KeptFinding } from '../../lab/results/cluster/twin-facts.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { serverNamed, type Servers } from './layout/servers.ts';
+
+/** Asks the programs of Pacemaker and Corosync about each configuration of a cluster. */
+export type AskTools = (cluster: OwnCluster) => Promise<Answers[]>;
 
 interface Audits {
   /** Audits the cluster with these settings, unless that is done already. */
@@ -18,15 +20,15 @@ interface Audits {
 }
 
 /** Settings that make the same edits share one audit. If the tools fail, it does without their answers. */
-export function auditsOf(cluster: OwnCluster, tools: Tools | undefined): Audits {
+export function auditsOf(cluster: OwnCluster, askTools: AskTools | undefined): Audits {
   const started = new Map<string, Promise<void>>();
   const finished = new Map<string, AuditFinding[]>();
   const keyOf = (values: Settings): string =>
     JSON.stringify(cluster.configurations.map((each) => editsOfSettings(each, uniformSettings(values))));
   const auditWith = async (values: Settings): Promise<void> => {
     const edited = editedCluster(cluster, uniformSettings(values));
-    const asked = tools ? edited.configurations.map((each) => askPacemakerAndCorosync(each, tools)) : [];
-    finished.set(keyOf(values), audit(edited, await Promise.all(asked).catch(() => [])));
+    const answers = await askTools?.(edited).catch(() => undefined);
+    finished.set(keyOf(values), audit(edited, answers ?? []));
   };
   return {
     run: (values) => started.getOrInsertComputed(keyOf(values), () => auditWith(values)),

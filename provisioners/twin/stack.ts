@@ -1,7 +1,6 @@
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { placeText } from '../../lab/own-cluster/source.ts';
-import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import type { OwnPackages } from '../../lab/machines/platforms/platform.ts';
 import { standInText, type TwinFacts } from '../../lab/results/cluster/twin-facts.ts';
@@ -11,7 +10,7 @@ import { versionsOf } from '../parts/guest/system.ts';
 import { designOf, type Design } from './design.ts';
 import { quotableScripts } from './machines/own-scripts.ts';
 import { citableLines, settingLines } from './cited-lines.ts';
-import { auditsOf, keptFindings } from './findings.ts';
+import { auditsOf, keptFindings, type AskTools } from './findings.ts';
 import { assignmentsOf, settingsOf } from './settings.ts';
 import { editedTwinOf, type EditedTwin } from './edited-twin.ts';
 
@@ -35,17 +34,15 @@ export interface TwinRequest {
   path: string;
   options: TwinOptions;
   packages?: OwnPackages | undefined;
-  /**
-   * The programs of Pacemaker and Corosync that the audit consults. If absent, the audit skips those checks.
-   */
-  tools?: Tools;
+  /** If absent, the audit skips the checks that need the tools. */
+  askTools?: AskTools;
 }
 
 /**
  * Returns the twin of a user's cluster: a stack that runs the user's own files.
  * @throws NoTwinError with what is missing or not supported
  */
-export function twinOf(cluster: OwnCluster, { name, path, options, packages, tools }: TwinRequest): Stack {
+export function twinOf(cluster: OwnCluster, { name, path, options, packages, askTools }: TwinRequest): Stack {
   const design = designOf(cluster, options, {}, () => undefined);
   const { manager, topology, storage } = design;
   const { platform } = design.system;
@@ -57,7 +54,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   const editedTwins = new Map<string, EditedTwin>();
   const twinWith = (values: Settings): EditedTwin =>
     editedTwins.getOrInsertComputed(JSON.stringify(values), () => editedTwinOf(cluster, options, values));
-  const audits = auditsOf(cluster, tools);
+  const audits = auditsOf(cluster, askTools);
   const lines = Object.fromEntries(
     design.servers.toReversed().flatMap((each) => Object.entries(settingLines(each.configuration))),
   );

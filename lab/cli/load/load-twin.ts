@@ -8,7 +8,7 @@ import { rememberStackFile, checkedSettings } from '../../stack/settings.ts';
 import { UsageError } from '../../util/errors.ts';
 import type { CliContext } from '../program.ts';
 import { stacks } from '../registry/stacks.ts';
-import { openCluster, type OpenedCluster } from './open-cluster.ts';
+import { askAboutConfigurations, openCluster, type OpenedCluster } from './open-cluster.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
 import type { OwnPackages } from '../../machines/platforms/platform.ts';
 import { readConfigFile } from '../../util/input/config-file.ts';
@@ -26,7 +26,7 @@ export async function loadTwin(path: string, context: CliContext): Promise<Stack
  * overrides them.
  */
 export async function twinFrom(
-  { cluster, own: clusterYaml, config, tools }: OpenedCluster,
+  { cluster, own: clusterYaml, config, tools, inOneMachine = (work) => work(tools) }: OpenedCluster,
   path: string,
   cwd: string,
 ): Promise<Stack> {
@@ -42,7 +42,7 @@ export async function twinFrom(
     name,
     path,
     options: { ...clusterYaml?.twin, ...config.twin },
-    tools,
+    askTools: (edited) => inOneMachine((ask) => askAboutConfigurations(edited, ask)),
     packages: await ownPackages(config, cwd),
   });
   if (clusterYaml === undefined) return twin;

@@ -19,6 +19,8 @@ export interface OpenedCluster {
   /** The lab.yaml of the working folder. */
   config: LabConfig;
   tools: Tools;
+  /** Set if the tools run in a virtual machine. All requests of `work` then share one boot. */
+  inOneMachine?: <T>(work: (tools: Tools) => Promise<T>) => Promise<T>;
 }
 
 /**
@@ -38,15 +40,16 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
   const whyVmNeeded = whyToolsNeedVm(process, context.env);
   if (whyVmNeeded !== undefined) {
     const machine = vagrantMachine(context, config, whyVmNeeded);
-    const cluster = await withMachineTools(context, machine, async (tools) => {
+    const inOneMachine: OpenedCluster['inOneMachine'] = (work) => withMachineTools(context, machine, work);
+    const cluster = await inOneMachine(async (tools) => {
       const read = await readCluster(collected, tools);
       // Run the audit's queries now to cache their results, because the machine is already deleted when the
       // audit needs them.
       await askAboutConfigurations(read, tools);
       return read;
     });
-    const tools: Tools = (...request) => withMachineTools(context, machine, (ask) => ask(...request));
-    return { cluster, own, config, tools };
+    const tools: Tools = (...request) => inOneMachine((ask) => ask(...request));
+    return { cluster, own, config, tools, inOneMachine };
   }
   let ready: Promise<Tools> | undefined;
   const tools: Tools = (...request) => {

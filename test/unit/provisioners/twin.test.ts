@@ -110,12 +110,12 @@ describe('a twin', () => {
 
   it('keeps the findings that no setting has remedied, and asks the tools once', async () => {
     let asked = 0;
-    const tools = () => Promise.reject(new Error(`attempt ${++asked}`));
+    const askTools = () => Promise.reject(new Error(`attempt ${++asked}`));
     const stack = twinOf(await exampleCluster('pacemaker-postgres'), {
       name: 'a',
       path: 'a',
       options: {},
-      tools,
+      askTools,
     });
     const facts = async (set: Settings) => {
       const settings = resolveSettings(stack, set);

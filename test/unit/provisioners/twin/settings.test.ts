@@ -1,4 +1,7 @@
 import { expect } from 'chai';
+import { parseConfig } from '../../../../lab/cli/labs/config.ts';
+import { twinFrom } from '../../../../lab/cli/load/load-twin.ts';
+import type { Tools } from '../../../../lab/own-cluster/tools/sandbox.ts';
 import type { Settings } from '../../../../lab/stack.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import { attribute, type Element } from '../../../../lab/util/xml/element.ts';
@@ -160,5 +163,18 @@ describe('the settings of a twin', function () {
     );
     // This folder does not move with the service, so it remedies nothing.
     expect(await findingsWith({ 'nfsd.nfs_shared_infodir': '/var/state' })).to.include('state-stays-behind');
+  });
+
+  it('are audited in one boot where the tools need a virtual machine', async () => {
+    const { cluster } = await twin(filesOf('lost-locks'));
+    const log: string[] = [];
+    const inOneMachine = <T>(work: (inMachine: Tools) => Promise<T>) => {
+      log.push('boot');
+      return work((script) => Promise.reject(new Error(`request ${log.push(script)}`)));
+    };
+    const opened = { cluster, own: undefined, config: parseConfig(''), tools, inOneMachine };
+    const stack = await twinFrom(opened, 'lost-locks', '.');
+    await stack.audit?.(resolveSettings(stack, { token: 2000 }));
+    expect(log).to.deep.equal(['boot', 'ask-scheduler.py', 'ask-corosync.py']);
   });
 });
