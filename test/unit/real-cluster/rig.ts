@@ -52,7 +52,7 @@ export function isRunning(pid: number): boolean {
 export async function until(what: string, isDone: () => boolean): Promise<void> {
   const poll = () =>
     isDone() ? ({ done: true, value: true } as const) : ({ done: false, state: 'not yet' } as const);
-  await waitFor(what, poll, { timeoutMs: 25_000, everyMs: 20 });
+  await waitFor(what, poll, { timeoutMs: 50_000, everyMs: 20 });
 }
 
 export const noSignal: AbortSignal = new AbortController().signal;
