@@ -84,11 +84,10 @@ export function explanationHead(record: RunRecord): Content {
   });
 }
 
-const longDate = new Intl.DateTimeFormat('en-GB', { dateStyle: 'long', timeZone: 'UTC' });
-
 /** `18 December 2026, 15:00 UTC`; a time that is not ISO 8601 is left unchanged. */
 function dateOf(iso: string): string {
   const time = /^\d{4}-\d\d-\d\dT(\d\d:\d\d):\d\d(?:\.\d+)?Z$/.exec(iso)?.[1];
   const date = new Date(iso);
-  return time === undefined || Number.isNaN(date.getTime()) ? iso : `${longDate.format(date)}, ${time} UTC`;
+  if (time === undefined || Number.isNaN(date.getTime())) return iso;
+  return `${date.toLocaleDateString('en-GB', { dateStyle: 'long', timeZone: 'UTC' })}, ${time} UTC`;
 }
