@@ -189,7 +189,7 @@ const prepare = async () => {
 };
 const images = runsAll && run('build the images', ['nice', ...script('build-images.ts')]);
 const prepared = runsAll && prepare();
-const found = unitOnly ? { passed: 0, failed: 0 } : await staticChecks(folder);
+const found = unitOnly ? { passed: 0, failed: 0 } : await staticChecks();
 passed += found.passed;
 failed += found.failed;
 await prepared;

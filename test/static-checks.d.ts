@@ -1,4 +1,6 @@
-export function staticChecks(
-  folder: string,
-  print?: (text: string) => void,
-): Promise<{ passed: number; failed: number }>;
+export function staticChecks(): Promise<{ passed: number; failed: number }>;
+export function staticCheck(
+  title: 'types' | 'lint' | 'format',
+  print: (text: string) => void,
+  files?: string[],
+): Promise<boolean>;

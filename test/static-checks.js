@@ -1,6 +1,8 @@
 // Checks of the sources: types, lint and format.
 import { spawn } from 'node:child_process';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+
+const folder = dirname(import.meta.dirname);
 
 /** The programs are named by their files, because on Windows node_modules/.bin has only scripts for shells. */
 const commands = {
@@ -13,15 +15,20 @@ const commands = {
  * Runs all checks side by side, and prints the output of each when it ends.
  * @returns how many passed and failed
  */
-export async function staticChecks(folder, print = (text) => process.stdout.write(text)) {
-  const statuses = await Promise.all(
-    Object.entries(commands).map(([title, command]) => check(folder, title, command, print)),
-  );
-  const failed = statuses.filter((status) => status !== 0).length;
-  return { passed: statuses.length - failed, failed };
+export async function staticChecks() {
+  const print = (text) => process.stdout.write(text);
+  const results = await Promise.all(Object.keys(commands).map((title) => staticCheck(title, print)));
+  const passed = results.filter(Boolean).length;
+  return { passed, failed: results.length - passed };
 }
 
-function check(folder, title, [program, ...args], print) {
+/**
+ * Runs one check, and prints its output when it ends.
+ * @param files what to check instead of the whole project
+ * @returns whether it passed
+ */
+export function staticCheck(title, print, files = []) {
+  const [program, ...args] = [...commands[title], ...files];
   const startedMs = performance.now();
   return new Promise((resolve) => {
     const child = spawn(process.execPath, [join(folder, 'node_modules', program), ...args], {
@@ -34,7 +41,7 @@ function check(folder, title, [program, ...args], print) {
     const end = (status) => {
       const seconds = ((performance.now() - startedMs) / 1000).toFixed(0);
       print(`\n== ${title}: ${status === 0 ? 'ok' : 'failed'}, ${seconds} s\n${output}`);
-      resolve(status);
+      resolve(status === 0);
     };
     child.on('error', (error) => {
       output += `${error.message}\n`;

@@ -1,5 +1,5 @@
-// `npm run check`: types, lint, format, and each unit test that has not yet passed with the files that it
-// depends on as they are now. `npm run check -- --all` runs every unit test. It installs nothing.
+// `npm run check`: types and format, and the lint and unit tests of each file that has not yet passed with
+// its inputs as they are now. `npm run check -- --all` checks every file. It installs nothing.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
@@ -7,12 +7,22 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { mochaProgram, unitTestFiles } from '../portable-tests.js';
-import { staticChecks } from '../static-checks.js';
+import { staticCheck } from '../static-checks.js';
 import { fingerprintsOf, type Project } from './inputs.ts';
+import { lintFingerprintsOf } from './lint-inputs.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-/** Has an empty file for the fingerprint of each test file that has passed. */
+/** Has an empty file for the fingerprint of each file that has passed its tests or its lint. */
 const passes = join(root, 'node_modules', '.cache', 'passed-tests');
+/** `outDir` of tsconfig.json. */
+const declarations = join(root, 'node_modules', '.cache', 'types');
+/** Windows allows 32,000 characters in a command. */
+const maxNamedFiles = 300;
+
+const { values } = parseArgs({ options: { all: { type: 'boolean', default: false } } });
+/** The output of the static checks, which follows that of the tests. */
+const output: string[] = [];
+const print = (text: string): void => void output.push(text);
 
 function readProject(): Project {
   const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
@@ -26,8 +36,8 @@ function readProject(): Project {
 /** Runs test files, and returns whether Mocha succeeded, and the files that passed. */
 async function runTests(files: string[]): Promise<{ isOk: boolean; passed: string[] }> {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'lab-check-'));
-  const output = join(folder.path, 'passed.json');
-  const reporter = ['--reporter', join(import.meta.dirname, 'passed-files.ts'), '-O', `output=${output}`];
+  const list = join(folder.path, 'passed.json');
+  const reporter = ['--reporter', join(import.meta.dirname, 'passed-files.ts'), '-O', `output=${list}`];
   // Many tests mostly wait, for a timer or a program.
   const jobs = `--jobs=${availableParallelism() + 4}`;
   const mocha = spawn(process.execPath, [mochaProgram, jobs, ...reporter, ...files], {
@@ -35,36 +45,56 @@ async function runTests(files: string[]): Promise<{ isOk: boolean; passed: strin
     stdio: 'inherit',
   });
   await once(mocha, 'close');
-  const paths = existsSync(output) ? (JSON.parse(readFileSync(output, 'utf8')) as string[]) : [];
+  const paths = existsSync(list) ? (JSON.parse(readFileSync(list, 'utf8')) as string[]) : [];
   return { isOk: mocha.exitCode === 0, passed: files.filter((file) => paths.includes(join(root, file))) };
 }
 
-async function runAffectedTests(all: boolean): Promise<boolean> {
+function dueFiles(fingerprints: ReadonlyMap<string, string>): string[] {
+  const due = [...fingerprints].filter(([, each]) => values.all || !existsSync(join(passes, each)));
+  return due.map(([file]) => file);
+}
+
+/** A pass does not count if a file was edited meanwhile. */
+function keepPasses(before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): void {
+  mkdirSync(passes, { recursive: true });
+  for (const [file, each] of after) if (each === before.get(file)) writeFileSync(join(passes, each), '');
+}
+
+async function runAffectedTests(): Promise<boolean> {
   const { files, leftOut } = unitTestFiles();
   if (leftOut.length > 0)
     process.stdout.write(`These parts of test/unit need Linux: ${leftOut.join(', ')}\n`);
   const before = fingerprintsOf(files, readProject());
-  const due = [...before]
-    .filter(([, print]) => all || !existsSync(join(passes, print)))
-    .map(([file]) => file);
+  const due = dueFiles(before);
   process.stdout.write(
     `${due.length} of ${files.length} test files run; the others have passed as they are.\n`,
   );
   if (due.length === 0) return true;
 
   const { isOk, passed } = await runTests(due);
-  mkdirSync(passes, { recursive: true });
-  // A pass does not count if a file was edited meanwhile.
-  for (const [file, print] of fingerprintsOf(passed, readProject()))
-    if (print === before.get(file)) writeFileSync(join(passes, print), '');
+  keepPasses(before, fingerprintsOf(passed, readProject()));
   return isOk;
 }
 
-const { values } = parseArgs({ options: { all: { type: 'boolean', default: false } } });
-const output: string[] = [];
-const [testsAreOk, checks] = await Promise.all([
-  runAffectedTests(values.all),
-  staticChecks(root, (text) => output.push(text)),
-]);
+/** The declarations of a JavaScript file are written by hand, beside it. */
+function declarationsOf(file: string): string {
+  const path = join(file.endsWith('.ts') ? declarations : root, file.replace(/\.[jt]s$/, '.d.ts'));
+  return existsSync(path) ? readFileSync(path, 'utf8') : '';
+}
+
+/** The compiler comes first, because its declarations tell which files an edit concerns. */
+async function checkTypesAndLint(): Promise<boolean> {
+  const project = readProject();
+  if (!(await staticCheck('types', print))) return false;
+  const before = lintFingerprintsOf(project, declarationsOf);
+  const due = dueFiles(before);
+  if (due.length === 0) return true;
+
+  const isOk = await staticCheck('lint', print, due.length > maxNamedFiles ? [] : due);
+  if (isOk) keepPasses(before, lintFingerprintsOf(readProject(), declarationsOf));
+  return isOk;
+}
+
+const results = await Promise.all([runAffectedTests(), checkTypesAndLint(), staticCheck('format', print)]);
 process.stdout.write(output.join(''));
-process.exitCode = testsAreOk && checks.failed === 0 ? 0 : 1;
+process.exitCode = results.every(Boolean) ? 0 : 1;
