@@ -1,6 +1,9 @@
+import { readdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { InfrastructureError } from '../../lab/util/errors.ts';
 import { virtualboxHypervisor } from '../../lab/providers/virtualbox/hypervisor.ts';
+import { parseMachineReadable } from '../../lab/providers/virtualbox/machine-info.ts';
 import { requireInfo } from '../../lab/providers/virtualbox/machines.ts';
 import { installedTools } from '../../lab/providers/virtualbox/tools.ts';
 import { failureOf } from '../fakes/failure.ts';
@@ -54,6 +57,88 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     firstCounts().forEach((count, n) => {
       expect(count, machines[n]?.node.name ?? '').to.be.within(earlier[n] ?? 0, kept[n] ?? 0);
     });
+  });
+
+  it("are deleted from a running machine, and the user's own stay as they were", async () => {
+    const [machine] = machines;
+    if (machine === undefined) throw new Error('no machine');
+    const snapshotsAndFiles = async (): Promise<unknown[]> => {
+      const info = parseMachineReadable(await tools.manage(['showvminfo', machine.id, '--machinereadable']));
+      const files = await readdir(join(dirname(info.get('CfgFile') ?? ''), 'Snapshots'));
+      return [await tools.manage(['snapshot', machine.id, 'list', '--machinereadable']), files.length];
+    };
+    await tools.manage(['snapshot', machine.id, 'take', 'mine']);
+    const before = await snapshotsAndFiles();
+    await hypervisor.takeSnapshot([machine], 'brief');
+    expect(await hypervisor.hasAnySnapshot(machines, 'brief')).to.equal(true);
+    await hypervisor.deleteSnapshot(machines, 'brief');
+    expect(await hypervisor.hasAnySnapshot(machines, 'brief')).to.equal(false);
+    expect(await snapshotsAndFiles()).to.deep.equal(before);
+    expect(await hypervisor.state(machine.id)).to.equal('running');
+  });
+
+  it('are taken of machines in any state, which stays as it is [long]', async () => {
+    const [first, second, third] = machines;
+    await hypervisor.powerOff(first?.id ?? '');
+    await hypervisor.pause(second?.id ?? '');
+    await saveState(tools, third?.id ?? '');
+    await hypervisor.saveAsTheyAre(machines, 'as-found');
+    expect(await states()).to.deep.equal(['off', 'paused', 'saved', 'running']);
+    expect(await hypervisor.hasSnapshot(machines, 'as-found')).to.equal(true);
+  });
+
+  it('give up their name if a later snapshot depends on them, which still works [long]', async () => {
+    const [machine] = machines;
+    if (machine === undefined) throw new Error('no machine');
+    await hypervisor.takeSnapshot([machine], 'start');
+    await hypervisor.saveAsTheyAre([machine], 'rescued');
+    await hypervisor.restoreSnapshot([machine], 'start');
+    await hypervisor.deleteSnapshot([machine], 'start');
+    expect(await hypervisor.hasAnySnapshot([machine], 'start')).to.equal(false);
+    // These are the commands of `vagrant snapshot restore`.
+    await hypervisor.powerOff(machine.id);
+    await tools.manage(['snapshot', machine.id, 'restore', 'rescued']);
+    expect(await hypervisor.state(machine.id)).to.equal('saved');
+  });
+
+  it('would omit some disks, which the hardware lists beside the NICs', async () => {
+    const place = placeOf(process.env, tools);
+    const { id, node } = await makeMachine(place, 'unfit');
+    try {
+      expect((await hypervisor.hardware(id)).unsaved).to.deep.equal([]);
+      const disk = join(place.folder, 'unfit-data.vdi');
+      const attach = ['storageattach', id, '--storagectl', 'IDE', '--port', '1', '--type', 'hdd'];
+      await tools.manage(['createmedium', '--filename', disk, '--size', '1']);
+      await tools.manage([...attach, '--device', '0', '--medium', disk, '--mtype', 'writethrough']);
+      await tools.manage([
+        ...[...attach, '--device', '1', '--medium', 'iscsi'],
+        ...['--server', '127.0.0.1', '--target', 'iqn.2027-01.test:data'],
+      ]);
+      await tools.manage([
+        ...['modifyvm', id, '--nic2', 'none', '--nic3', 'intnet', '--intnet3', 'ha'],
+        ...['--macaddress3', '080027ABCDEF', '--nic4', 'hostonly', '--hostonlyadapter4', 'vboxnet0'],
+        ...['--nic5', 'natnetwork', '--nat-network5', 'out', '--nic6', 'bridged', '--bridgeadapter6', 'lo'],
+      ]);
+      const { nics, unsaved } = await hypervisor.hardware(id);
+      expect(nics.map(({ name, network, isBridged }) => [name, network, isBridged])).to.deep.equal([
+        ['eth0', undefined, false],
+        ['eth2', 'ha', false],
+        ['eth3', 'vboxnet0', false],
+        ['eth4', 'out', false],
+        ['eth5', 'lo', true],
+      ]);
+      expect(nics[1]?.mac).to.equal('08:00:27:ab:cd:ef');
+      expect(unsaved).to.have.members([
+        `its disk ${disk} has the type writethrough`,
+        'its disk 127.0.0.1|iqn.2027-01.test:data is an iSCSI target',
+      ]);
+      const machine = { id, node: { ...node, nics: nics.map(({ name }) => ({ name, network: 'lan' })) } };
+      await hypervisor.link(machine, 'eth0', 'down');
+      expect(await hypervisor.linkState(machine, 'eth0')).to.equal('down');
+      expect(await hypervisor.linkState(machine, 'eth2')).to.equal('up');
+    } finally {
+      await tools.manage(['unregistervm', id]);
+    }
   });
 
   it('let all go within a second of each other [long]', async () => {

@@ -3,6 +3,7 @@ import { together } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/time/wait.ts';
 import type { Hypervisor, MachineId } from '../vagrant/hypervisor.ts';
 import { parseDomain, type Domain } from './domain.ts';
+import { hardwareOf } from './hardware.ts';
 import { runProgram } from '../../util/programs/run-program.ts';
 
 /** States of `virsh domstate` (virsh(1)). */
@@ -16,6 +17,9 @@ const states: ReadonlyMap<string, 'running' | 'paused' | 'off'> = new Map([
   ['crashed', 'off'],
 ]);
 
+/** Time limit for writing or reading gigabytes of memory. */
+const stateTimeoutMs = 300_000;
+
 /** Controls libvirt machines through virsh. A machine's id is its domain UUID, as stored by Vagrant. */
 export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh): Hypervisor {
   const stateOf: Hypervisor['state'] = async (id) => {
@@ -23,8 +27,7 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
     try {
       text = (await virsh(['domstate', id])).trim();
     } catch (error) {
-      if (error instanceof HostError || !/failed to get domain|Domain not found/i.test(messageOf(error)))
-        throw error;
+      if (!isMissingDomain(error)) throw error;
       return 'missing';
     }
     const state = states.get(text);
@@ -68,6 +71,39 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
       );
     return found;
   };
+  const snapshotsOf = async (id: string): Promise<string[]> => {
+    try {
+      return (await virsh(['snapshot-list', id, '--name'])).split('\n').map((line) => line.trim());
+    } catch (error) {
+      if (!isMissingDomain(error)) throw error;
+      return [];
+    }
+  };
+  const createSnapshot = (id: string, name: string): Promise<string> =>
+    virsh(['snapshot-create-as', id, '--name', name], stateTimeoutMs);
+  const deleteSnapshot: Hypervisor['deleteSnapshot'] = (machines, name) =>
+    forAll(machines, async (id) => {
+      await virsh(['snapshot-delete', id, '--snapshotname', name], stateTimeoutMs).catch((error: unknown) => {
+        const hasNone = /no domain snapshot with matching name/i.test(messageOf(error));
+        if (!hasNone && !isMissingDomain(error)) throw error;
+      });
+    });
+  /** Does not pause a running machine, because Vagrant would then restore it as paused. */
+  const saveAsItIs = async (id: string, name: string): Promise<void> => {
+    const isOff = (await stateOf(id)) === 'off';
+    const isSaved = isOff && /^Managed save:\s+yes$/m.test(await virsh(['dominfo', id]));
+    if (!isSaved) {
+      await createSnapshot(id, name);
+      return;
+    }
+    // A snapshot omits the memory that `vagrant suspend` has saved, and a restore discards it. So load it.
+    await virsh(['start', id, '--paused'], stateTimeoutMs);
+    try {
+      await createSnapshot(id, name);
+    } finally {
+      await virsh(['managedsave', id, '--running'], stateTimeoutMs);
+    }
+  };
 
   return {
     name: 'libvirt',
@@ -95,31 +131,37 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
         throw new InfrastructureError(`${nic} of ${machine.node.name} is ${link} but should be ${wanted}`);
     },
     linkState: async (machine, nic) => (await nicOf(machine, nic)).link,
+    hardware: async (id) => hardwareOf(await virsh(['dumpxml', id])),
     takeSnapshot: async (machines, name) => {
-      await forAll(machines, async (id) => {
-        await virsh(['snapshot-delete', id, '--snapshotname', name]).catch((error: unknown) => {
-          if (!/no domain snapshot with matching name/i.test(messageOf(error))) throw error;
-        });
-      });
+      await deleteSnapshot(machines, name);
       try {
         await forAll(machines, pause);
-        await forAll(machines, (id) => virsh(['snapshot-create-as', id, '--name', name], 300_000));
+        await forAll(machines, (id) => createSnapshot(id, name));
       } catch (error) {
         await forAll(machines, resume).catch(() => undefined);
         throw error;
       }
       await forAll(machines, resume);
     },
-    hasSnapshot: async (machines, name) => {
-      const lists = await Promise.all(
-        machines.map(({ id }) => virsh(['snapshot-list', id, '--name']).catch(() => '')),
-      );
-      return lists.every((list) => list.split('\n').some((line) => line.trim() === name));
+    saveAsTheyAre: async (machines, name) => {
+      await deleteSnapshot(machines, name);
+      await forAll(machines, (id) => saveAsItIs(id, name));
     },
+    hasSnapshot: async (machines, name) => {
+      const lists = await Promise.all(machines.map(({ id }) => snapshotsOf(id).catch((): string[] => [])));
+      return lists.every((list) => list.includes(name));
+    },
+    hasAnySnapshot: async (machines, name) => {
+      const lists = await Promise.all(machines.map(({ id }) => snapshotsOf(id)));
+      return lists.some((list) => list.includes(name));
+    },
+    deleteSnapshot,
     restoreSnapshot: async (machines, name) => {
-      await forAll(machines, (id) =>
-        virsh(['snapshot-revert', id, '--snapshotname', name, '--paused', '--force'], 300_000),
-      );
+      await forAll(machines, async (id) => {
+        await virsh(['snapshot-revert', id, '--snapshotname', name, '--paused', '--force'], stateTimeoutMs);
+        // libvirt keeps the memory of a suspended machine, and its next start would load it over these disks.
+        await virsh(['managedsave-remove', id]);
+      });
       await forAll(machines, (id) => virsh(['resume', id]));
       await forAll(machines, (id) => waitForState(id, 'running'));
     },
@@ -137,6 +179,10 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
       return type === 'qemu' ? 'tcg' : type;
     },
   };
+}
+
+function isMissingDomain(error: unknown): boolean {
+  return !(error instanceof HostError) && /failed to get domain|Domain not found/i.test(messageOf(error));
 }
 
 async function forAll(machines: readonly MachineId[], work: (id: string) => Promise<unknown>): Promise<void> {

@@ -6,6 +6,28 @@ export interface MachineId {
   id: string;
 }
 
+/** What lab must know about a machine that a user's Vagrantfile made. */
+export interface Hardware {
+  nics: {
+    /** `eth<N>`, as `link` counts: eth0 is Vagrant's own NIC. The guest may use another name. */
+    name: string;
+    /** Lower case, with colons. */
+    mac: string;
+    /**
+     * The hypervisor's name of the Ethernet segment, equal for machines that share it. Undefined if no other
+     * machine can be on it.
+     */
+    network: string | undefined;
+    /** The NIC is on a real network of the host. */
+    isBridged: boolean;
+  }[];
+  /**
+   * One clause for each thing that a snapshot would omit or that prevents one, e.g. "its disk vdb is in the
+   * format raw".
+   */
+  unsaved: string[];
+}
+
 export const hasPower = (state: string): boolean => state === 'running' || state === 'paused';
 
 /**
@@ -30,6 +52,8 @@ export interface Hypervisor {
    */
   link(machine: MachineId, nic: string, state: 'up' | 'down'): Promise<void>;
   linkState(machine: MachineId, nic: string): Promise<'up' | 'down'>;
+  /** Returns the NICs of a running machine, and what a snapshot of it cannot save. */
+  hardware(id: string): Promise<Hardware>;
   /** Returns the host port that is now forwarded to the machine's SSH server, if any. */
   sshPort?(id: string): Promise<number | undefined>;
   /**
@@ -37,8 +61,20 @@ export interface Hypervisor {
    * name.
    */
   takeSnapshot(machines: readonly MachineId[], name: string): Promise<void>;
+  /**
+   * Takes a snapshot of each machine in its present state (running, paused, off or saved), and leaves it in
+   * that state. `vagrant snapshot restore <name>` returns to it. Replaces an older snapshot of this name.
+   */
+  saveAsTheyAre(machines: readonly MachineId[], name: string): Promise<void>;
   /** True when every machine has a snapshot of this name. */
   hasSnapshot(machines: readonly MachineId[], name: string): Promise<boolean>;
+  /** True when at least one machine has a snapshot of this name. Throws if the hypervisor cannot be asked. */
+  hasAnySnapshot(machines: readonly MachineId[], name: string): Promise<boolean>;
+  /**
+   * Deletes the snapshot from each machine that has it, also while it runs. The machine's state and its other
+   * snapshots stay as they are.
+   */
+  deleteSnapshot(machines: readonly MachineId[], name: string): Promise<void>;
   /** Restores all machines from the snapshot, whatever their state is, and then resumes them together. */
   restoreSnapshot(machines: readonly MachineId[], name: string): Promise<void>;
   /** Versions for the record of a run, e.g. `libvirt: 9.0.0`. */

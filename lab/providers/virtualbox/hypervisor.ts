@@ -1,8 +1,16 @@
 import { InfrastructureError, UsageError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { hasPower, type Hypervisor, type MachineId } from '../vagrant/hypervisor.ts';
+import { hardwareOf } from './hardware.ts';
 import { requireInfo, pause, powerOff, powerOn, resume, stateOf, retryWhileRefused } from './machines.ts';
-import { commonSnapshots, restoreSnapshot, takeSnapshot } from './snapshots.ts';
+import {
+  commonSnapshots,
+  deleteSnapshot,
+  hasAnySnapshot,
+  restoreSnapshot,
+  saveAsTheyAre,
+  takeSnapshot,
+} from './snapshots.ts';
 import { parseVersion, type VirtualBoxTools } from './tools.ts';
 
 /** Controls machines through VBoxManage. An id is a machine's UUID or name. */
@@ -38,9 +46,13 @@ export function virtualboxHypervisor(tools: VirtualBoxTools, pauseLimitMs?: numb
         throw new InfrastructureError(`${nic} of ${machine.node.name} is ${actual} but should be ${wanted}`);
     },
     linkState,
+    hardware: (id) => hardwareOf(tools, id),
     sshPort: async (id) => (await requireInfo(tools, id)).sshPort,
     takeSnapshot: (machines, name) => takeSnapshot(tools, machines, name, pauseLimitMs),
+    saveAsTheyAre: (machines, name) => saveAsTheyAre(tools, machines, name),
     hasSnapshot: async (machines, name) => (await commonSnapshots(tools, machines, name)) !== undefined,
+    hasAnySnapshot: (machines, name) => hasAnySnapshot(tools, machines, name),
+    deleteSnapshot: (machines, name) => deleteSnapshot(tools, machines, name),
     restoreSnapshot: (machines, name) => restoreSnapshot(tools, machines, name, pauseLimitMs),
     facts: async () => {
       const { version } = parseVersion(await tools.manage(['--version']));

@@ -37,16 +37,41 @@ export async function takeSnapshot(
   name: string,
   limitMs = defaultPauseLimitMs,
 ): Promise<void> {
-  const states = await awaitAll(
-    machines.map(async (each) => ({ ...each, state: await stateOf(tools, each.id) })),
-  );
+  const states = await withStates(tools, machines);
   for (const { node, state } of states)
     if (!hasPower(state))
       throw new InfrastructureError(
         `${node.name} is ${state}; a snapshot needs all nodes to be running`,
         'run lab up',
       );
-  const wereRunning = states.filter(({ state }) => state === 'running');
+  await takeTogether(tools, states, name, limitMs);
+}
+
+/** Takes a snapshot of each machine in its present state. A slow host is no reason to leave them unsaved. */
+export async function saveAsTheyAre(
+  tools: VirtualBoxTools,
+  machines: readonly MachineId[],
+  name: string,
+): Promise<void> {
+  await takeTogether(tools, await withStates(tools, machines), name, Infinity);
+}
+
+type MachineWithState = MachineId & { state: string };
+
+async function withStates(
+  tools: VirtualBoxTools,
+  machines: readonly MachineId[],
+): Promise<MachineWithState[]> {
+  return await awaitAll(machines.map(async (each) => ({ ...each, state: await stateOf(tools, each.id) })));
+}
+
+async function takeTogether(
+  tools: VirtualBoxTools,
+  machines: readonly MachineWithState[],
+  name: string,
+  limitMs: number,
+): Promise<void> {
+  const wereRunning = machines.filter(({ state }) => state === 'running');
   const moment = randomUUID();
   try {
     await pauseTogether(tools, wereRunning, limitMs);
@@ -172,29 +197,74 @@ async function take(tools: VirtualBoxTools, id: string, name: string, moment: st
     throw new InfrastructureError(`VirtualBox reported success, but ${id} has no snapshot ${name}`);
 }
 
+export async function hasAnySnapshot(
+  tools: VirtualBoxTools,
+  machines: readonly MachineId[],
+  name: string,
+): Promise<boolean> {
+  const lists = await awaitAll(machines.map(({ id }) => labSnapshots(tools, id, name)));
+  return lists.some((snapshots) => snapshots.length > 0);
+}
+
 /**
- * Deletes the snapshots with this name that `picked` selects. VirtualBox cannot delete a snapshot with
- * several children, so such a snapshot is renamed instead.
+ * Deletes lab's snapshots of this name, or renames those that other snapshots depend on.
+ * @throws InfrastructureError if VirtualBox refuses for another reason; the snapshot is renamed then, too
+ */
+export async function deleteSnapshot(
+  tools: VirtualBoxTools,
+  machines: readonly MachineId[],
+  name: string,
+): Promise<void> {
+  await awaitAll(
+    machines.map(async ({ id, node }) => {
+      const refusals = await discard(tools, id, name, () => true);
+      const failure = refusals.find(({ message }) => !/child snapshot/.test(message));
+      if (failure !== undefined)
+        throw new InfrastructureError(
+          `cannot delete snapshot ${name} of ${node.name}: ${failure.message}`,
+          `to free its space, run VBoxManage snapshot ${id} delete ${supersededName(name)}`,
+          failure,
+        );
+    }),
+  );
+}
+
+/** Returns the snapshots of this name that lab took. The user may have given the same name to others. */
+async function labSnapshots(tools: VirtualBoxTools, id: string, name: string): Promise<SnapshotInfo[]> {
+  const snapshots = (await infoOf(tools, id))?.snapshots ?? [];
+  return snapshots.filter((each) => each.name === name && momentOf(each) !== undefined);
+}
+
+const supersededName = (name: string): string => `${name}-superseded`;
+
+/**
+ * Deletes lab's snapshots with this name that `picked` selects. VirtualBox cannot delete a snapshot with
+ * several children, or the current one if it has a child, so such a snapshot is renamed instead.
+ * @returns why VirtualBox did not delete those that were renamed
  */
 async function discard(
   tools: VirtualBoxTools,
   id: string,
   name: string,
   picked: (snapshot: SnapshotInfo) => boolean,
-): Promise<void> {
-  const { snapshots } = await requireInfo(tools, id);
-  for (const old of snapshots.filter((each) => each.name === name && picked(each))) {
+): Promise<VBoxManageRefusal[]> {
+  const refusals = [];
+  for (const old of (await labSnapshots(tools, id, name)).filter(picked)) {
     try {
-      await tools.manage(['snapshot', id, 'delete', old.uuid], stateTimeoutMs);
+      await retryWhileRefused('locked', () =>
+        tools.manage(['snapshot', id, 'delete', old.uuid], stateTimeoutMs),
+      );
     } catch (error) {
       if (!(error instanceof VBoxManageRefusal)) throw error;
       await tools
-        .manage(['snapshot', id, 'edit', old.uuid, '--name', `${name}-superseded`])
+        .manage(['snapshot', id, 'edit', old.uuid, '--name', supersededName(name)])
         .catch((second: unknown) => {
           throw new InfrastructureError(`${messageOf(error)}; then: ${messageOf(second)}`, undefined, error);
         });
+      refusals.push(error);
     }
   }
+  return refusals;
 }
 
 /**

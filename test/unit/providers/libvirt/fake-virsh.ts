@@ -7,11 +7,13 @@ interface FakeDomain {
   /** Cables of the NICs of the topology, now and at the next start: `up` or `down`. */
   live: string[];
   config: string[];
+  /** The memory is in a file, as after `virsh managedsave`. */
+  isSaved?: boolean;
   /** Cables by the name of the snapshot. */
   snapshots: Map<string, string[]>;
 }
 
-const queries = ['domstate', 'dumpxml', 'snapshot-list', 'version'];
+const queries = ['domstate', 'dominfo', 'dumpxml', 'snapshot-list', 'version'];
 
 /**
  * Answers virsh commands from memory, in the words of virsh 9.0.0. Each domain has eth2 and eth1 of its node,
@@ -75,7 +77,16 @@ export class FakeVirsh {
         return '';
       case 'start':
         if (!isOff) throw new InfrastructureError('Domain is already active');
-        Object.assign(domain, { state: 'running', live: [...domain.config] });
+        domain.state = option === '--paused' ? 'paused' : 'running';
+        Object.assign(domain, { live: [...domain.config], isSaved: false });
+        return '';
+      case 'dominfo':
+        return `Managed save:   ${domain.isSaved === true ? 'yes' : 'no'}\n`;
+      case 'managedsave':
+        Object.assign(domain, { state: 'shut off', isSaved: true });
+        return '';
+      case 'managedsave-remove':
+        domain.isSaved = false;
         return '';
       case 'suspend':
       case 'resume':

@@ -227,10 +227,40 @@ describe('the hypervisor libvirt', () => {
         await libvirt.restoreSnapshot(virsh.machines, 'healthy');
         expect(virsh.done).to.deep.equal([
           ...['nfs01', 'nfs02'].map((id) => `snapshot-revert ${id} --snapshotname healthy --paused --force`),
+          ...['nfs01', 'nfs02'].map((id) => `managedsave-remove ${id}`),
           ...['nfs01', 'nfs02'].map((id) => `resume ${id}`),
         ]);
         expect(states()).to.deep.equal(['running', 'running']);
       });
+
+    it('is found and deleted if only one machine has it, and others stay', async () => {
+      const machines = [...virsh.machines, { ...nfs01, id: 'gone' }];
+      for (const name of ['lab-2', 'lab']) await libvirt.takeSnapshot([nfs01], name);
+      expect(await libvirt.hasAnySnapshot(machines, 'lab')).to.equal(true);
+      await libvirt.deleteSnapshot(machines, 'lab');
+      expect(await libvirt.hasAnySnapshot(machines, 'lab')).to.equal(false);
+      expect([...virsh.domain('nfs01').snapshots.keys()]).to.deep.equal(['lab-2']);
+    });
+
+    it('does not count as absent or deleted when virsh fails', async () => {
+      virsh.refusals.set('snapshot-', 'timed out');
+      for (const call of ['hasAnySnapshot', 'deleteSnapshot'] as const)
+        expect((await failureOf(libvirt[call](virsh.machines, 'lab'))).message).to.include('timed out');
+    });
+
+    for (const state of ['running', 'paused', 'shut off'])
+      it(`is taken of a machine that is ${state}, without a change of its state`, async () => {
+        virsh.domain('nfs01').state = state;
+        await libvirt.saveAsTheyAre([nfs01], 'found');
+        expect(verbs()).to.deep.equal(['snapshot-delete', 'snapshot-create-as']);
+      });
+
+    it('loads the memory of a suspended machine, and saves it again even after an error', async () => {
+      Object.assign(virsh.domain('nfs01'), { state: 'shut off', isSaved: true });
+      virsh.refusals.set('snapshot-create-as', 'No space left on device');
+      expect((await failureOf(libvirt.saveAsTheyAre([nfs01], 'found'))).message).to.include('No space');
+      expect(verbs()).to.deep.equal(['snapshot-delete', 'start', 'snapshot-create-as', 'managedsave']);
+    });
 
     it('is not restored when one machine does not have it', async () => {
       await libvirt.takeSnapshot([nfs01], 'healthy');

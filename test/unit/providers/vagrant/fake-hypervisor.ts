@@ -49,11 +49,23 @@ export function fakeHypervisor(changes: Partial<Hypervisor> = {}): FakeHyperviso
         return Promise.resolve();
       },
       linkState: () => Promise.resolve('up'),
+      hardware: () => Promise.resolve({ nics: [], unsaved: [] }),
       takeSnapshot: (machines, name) => {
         done.push(`snapshot ${name} of ${names(machines)}`);
         snapshots.add(name);
         return Promise.resolve();
       },
+      saveAsTheyAre: (machines, name) => {
+        done.push(`save ${name} of ${names(machines)}`);
+        snapshots.add(name);
+        return Promise.resolve();
+      },
+      deleteSnapshot: (machines, name) => {
+        done.push(`delete ${name} of ${names(machines)}`);
+        snapshots.delete(name);
+        return Promise.resolve();
+      },
+      hasAnySnapshot: (_machines, name) => Promise.resolve(snapshots.has(name)),
       hasSnapshot: (_machines, name) => Promise.resolve(snapshots.has(name)),
       restoreSnapshot: (machines, name) => {
         done.push(`restore ${name} of ${names(machines)}`);

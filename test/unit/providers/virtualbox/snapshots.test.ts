@@ -228,6 +228,49 @@ describe('snapshots of VirtualBox machines', () => {
     expect(done(fake, 'poweroff')).to.deep.equal([]);
   });
 
+  it('can be taken in any state and on a slow host, and leave the states as they are', async () => {
+    const fake = fakeVirtualBox(['a', 'b', 'c', 'd']);
+    const hypervisor = virtualboxHypervisor(fake.tools);
+    fake.machine('b').state = 'paused';
+    fake.machine('c').state = 'poweroff';
+    fake.machine('d').state = 'saved';
+    fake.delayMs = () => 5000;
+    await hypervisor.saveAsTheyAre(fake.ids, 'found');
+    expect(states(fake)).to.deep.equal(['running', 'paused', 'poweroff', 'saved']);
+    expect(await hypervisor.hasSnapshot(fake.ids, 'found')).to.equal(true);
+  });
+
+  it("are found and deleted if only one machine has one; the user's of the same name stays", async () => {
+    const fake = fakeVirtualBox();
+    const hypervisor = virtualboxHypervisor(fake.tools);
+    const own = { uuid: 'own', name: 'lab', description: '' };
+    fake.machine('nfs01').snapshots.push({ ...own });
+    await hypervisor.takeSnapshot(fake.ids.slice(0, 1), 'lab');
+    expect(await hypervisor.hasAnySnapshot(fake.ids, 'lab')).to.equal(true);
+    await hypervisor.deleteSnapshot(fake.ids, 'lab');
+    expect(await hypervisor.hasAnySnapshot(fake.ids, 'lab')).to.equal(false);
+    expect(fake.machine('nfs01').snapshots).to.deep.equal([own]);
+  });
+
+  it('do not count as absent when VirtualBox fails', async () => {
+    const fake = fakeVirtualBox();
+    fake.refuse = () => 'out of memory';
+    const failure = await failureOf(virtualboxHypervisor(fake.tools).hasAnySnapshot(fake.ids, 'lab'));
+    expect(failure.message).to.contain('out of memory');
+  });
+
+  it('are renamed if they cannot be deleted, which is an error unless children are the reason', async () => {
+    const fake = fakeVirtualBox();
+    const hypervisor = virtualboxHypervisor(fake.tools);
+    for (const name of ['parent', 'large']) await hypervisor.takeSnapshot(fake.ids, name);
+    fake.refuse = (args) => (args[2] === 'delete' ? 'it has 2 child snapshots' : undefined);
+    await hypervisor.deleteSnapshot(fake.ids, 'parent');
+    fake.refuse = (args) => (args[2] === 'delete' ? 'disk full' : undefined);
+    expect((await failureOf(hypervisor.deleteSnapshot(fake.ids, 'large'))).message).to.contain('disk full');
+    for (const name of ['parent', 'large'])
+      expect(await hypervisor.hasAnySnapshot(fake.ids, name)).to.equal(false);
+  });
+
   it('are not taken of a lab with a node off', async () => {
     const fake = fakeVirtualBox();
     fake.machine('nfs02').state = 'poweroff';
