@@ -34,6 +34,9 @@ export const vagrantNeeds = needs({
   'mkfs.vfat': 'dosfstools',
 });
 
+/** For the Vagrant projects in examples/. */
+export const exampleNeeds = needs({ 'ansible-playbook': 'ansible-core', rsync: 'rsync' });
+
 /** For test:keepalived. */
 export const keepalivedNeeds = needs({ keepalived: 'keepalived', ip: 'iproute2', unshare: 'util-linux' });
 
