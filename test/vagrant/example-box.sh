@@ -25,6 +25,8 @@ for unit in patroni etcd postgresql glusterd glustereventsd haproxy nginx nftabl
 done
 for timer in /lib/systemd/system/*.timer; do ln -sf /dev/null "/etc/systemd/system/${timer##*/}"; done
 systemctl mask systemd-timesyncd.service e2scrub_reap.service getty-static.service getty@tty1.service
+# Each start of glusterd would configure geo-replication, which takes 35 s under emulation.
+rm /usr/lib/x86_64-linux-gnu/glusterfs/gsyncd
 mkdir -p /var/log/journal /boot/grub
 python3 -m compileall -qq -j 0 /usr/lib/python3.11 /usr/lib/python3/dist-packages
 
