@@ -11,7 +11,15 @@ import {
   problemsOf,
   refusal,
 } from './drill.ts';
-import { inNetwork, ipv4Of, ipv6Of, makeCertificate, pointNameAt, type Network } from './network.ts';
+import {
+  inNetwork,
+  ipv4Of,
+  ipv6Of,
+  makeCertificate,
+  pointNameAt,
+  type Network,
+  writeFile,
+} from './network.ts';
 import {
   committed,
   labTables,
@@ -91,6 +99,32 @@ describe('a drill of PostgreSQL', () => {
       expect(leftoversOf(record))
         .to.contain(`${table} may still be on ${ipv4Of(1)},`)
         .and.not.contain(ipv4Of(2));
+    }));
+
+  it('starts one psql at a time on a slow client [long]', () =>
+    inNetwork(2, postgresNeeds, async (network) => {
+      await startPrimary(network);
+      await startStandby(network);
+      const slowPsql = [
+        '#!/usr/bin/perl',
+        'sub note { open my $log, ">>", "/run/starts"; print $log "@_\\n" }',
+        'note "begins"; 1 while (times)[0] < 0.5; note "ends"; exec "/usr/bin/psql", @ARGV;',
+      ].join('\n');
+      await network.sh(`mkdir /run/slow; ${writeFile('/run/slow/psql', slowPsql)}; chmod +x /run/slow/psql`);
+      const directPath = network.env['PATH'] ?? '';
+      network.env['PATH'] = `/run/slow:${directPath}`;
+      let starts = '';
+      await drill(network, [primaryOfBoth], async (untilSaid) => {
+        network.env['PATH'] = directPath;
+        await network.powerOff(1);
+        await untilSaid('local is blocked');
+        await network.sh(': >/run/starts');
+        await network.until('[ $(grep -c ends /run/starts) -ge 6 ]');
+        starts = await network.sh('cat /run/starts');
+        await promote(network);
+        await untilSaid('local works again');
+      });
+      expect(starts).to.not.contain('begins\nbegins');
     }));
 
   it('passes a loss within the RPO, over IPv6 [long]', () =>

@@ -3,6 +3,7 @@
 #
 #     start_attempt($work)        calls a function in a new process, and returns the attempt
 #     read_attempts($ms, @all)    waits at most so long for output, and appends it to "text"; sets "has_ended" at its end
+#     is_computing($attempt)      true while it uses a processor, or waits for one
 #     end_attempts(@all)          kills them
 #     error_named($name)          what operate() returns for an error that need not have an errno
 
@@ -40,6 +41,11 @@ sub read_attempts {
   for my $attempt (grep { vec $ready, fileno $_->{output}, 1 } @attempts) {
     $attempt->{has_ended} = !sysread $attempt->{output}, $attempt->{text}, 65536, length $attempt->{text};
   }
+}
+
+sub is_computing {
+  open my $stat, '<', "/proc/$_[0]{pid}/stat" or return 0;
+  return (<$stat> // '') =~ /\) R [^)]*$/;
 }
 
 sub end_attempts {

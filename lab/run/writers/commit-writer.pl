@@ -87,6 +87,8 @@ sub has_room {
 # Starts the next login if it is due. The hosts take turns.
 sub log_in_again {
   return if now() < $next_login or @logins >= $most_logins;
+  # On a slow client, programs that start side by side would starve each other until none logs in within its time limit.
+  return if grep { is_computing($_) } @logins;
   $next_login = now() + $attempt_every_ms / @hosts;
   my $host = now() < $favoured_until ? $favourite : $hosts[$turn++ % @hosts];
   return if now() < $host->{next_login} or !has_room($host);
