@@ -8,7 +8,7 @@ import { formatted } from '../test/formatted.ts';
 export const seed = 7;
 export const builtIn = stacks.map(({ name }) => name);
 export const examples = readdirSync(join(import.meta.dirname, '..', 'examples')).filter(
-  (name) => !['sqlite-client', 'lost-locks'].includes(name),
+  (name) => name !== 'lost-locks' && !/-(?:client|vagrant)$/.test(name),
 );
 
 const heading = '## Every scenario on every stack';

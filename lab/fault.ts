@@ -52,6 +52,8 @@ export interface Fault {
   readonly effects?: FaultEffects;
   /** What the provider must support. */
   readonly needs: readonly Capability[];
+  /** The programs that it needs in the guests, besides those of every Linux. A user's box may lack them. */
+  readonly programs?: readonly ('perl' | 'nft' | 'tc')[];
   /**
    * Time after which the fault heals itself, in milliseconds, even if `lab` was killed. If it is not set, the
    * fault stays until `heal` is called, or until the next command restores the lab.

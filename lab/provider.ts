@@ -113,6 +113,8 @@ export interface ShellAccess {
   privateKey: string;
   /** The host key of the node, in the format of a .pub file. */
   hostKey: string;
+  /** True if that user must become root with sudo. */
+  viaSudo?: boolean;
 }
 
 /** A running set of virtual machines and networks that this process is connected to. */

@@ -6,6 +6,7 @@ import type { EventKind } from './results/events/event-kinds.ts';
 import type { ClusterState } from './results/state/cluster-state.ts';
 import type { Timeouts, Settings, Stack } from './stack.ts';
 import type { EventLabel } from './results/events/event-labels.ts';
+import type { ProjectScenario } from './project-scenario.ts';
 
 /**
  * A sequence of faults and waits that runs while the clients write. Its checks then judge the record of the
@@ -21,6 +22,17 @@ export interface Scenario {
   unsuited?(cluster: { stack: Stack; settings: Settings }): string | undefined;
   run(stage: Stage): Promise<void>;
   readonly checks: readonly Check[];
+  /** The same on a user's Vagrant project. Absent if it needs knowledge of the cluster's software. */
+  readonly onProject?: ProjectScenario;
+}
+
+/** Returns the reason why a scenario does not apply to a cluster, or undefined if it does. */
+export function whyUnsuited(
+  scenario: Scenario,
+  cluster: { stack: Stack; settings: Settings },
+): string | undefined {
+  if (cluster.stack.project === undefined) return scenario.unsuited?.(cluster);
+  return scenario.onProject === undefined ? "it needs knowledge of the cluster's software" : undefined;
 }
 
 /** Where each of the user's own scenarios was loaded from. */

@@ -11,6 +11,7 @@ import type { ClusterFacts } from './results/cluster/cluster-facts.ts';
 import type { Topology } from './machines/topology.ts';
 import type { Script, TwinFacts } from './results/cluster/twin-facts.ts';
 import type { StoredAdvice } from './results/advice.ts';
+import type { VagrantProject } from './stack/vagrant-project.ts';
 
 export type Settings = Readonly<Record<string, SettingValue>>;
 
@@ -185,6 +186,8 @@ interface StackIdentity {
   readonly title: string;
   /** The cluster of the how-to article that the stack is based on. `lab` prints it, but cannot run it. */
   readonly period?: Blueprint & { article: Citation };
+  /** Present if the user's own Vagrantfile builds the cluster. Most other members then throw. */
+  readonly project?: VagrantProject;
 }
 
 export interface Citation {

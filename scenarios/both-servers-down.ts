@@ -36,4 +36,15 @@ export const bothServersDown = usualScenario({
     await stage.redundant();
     if (stage.failsBack) await stage.serviceOn(first);
   },
+
+  onProject: {
+    hasVictim: false,
+    async run(stage) {
+      const powerCut = powerOff();
+      stage.window('outage', 'all servers have no power');
+      await Promise.all(stage.servers.map((server) => stage.inject(powerCut, server)));
+      await Promise.all(stage.servers.map((server) => stage.heal(powerCut, server)));
+      await stage.recover();
+    },
+  },
 });

@@ -1,6 +1,7 @@
 import { freeze } from '../lab/faults/freeze.ts';
 import { serverFails, serverResumes } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { lossBy } from './parts/on-project.ts';
 
 const frozen = freeze();
 
@@ -14,4 +15,6 @@ export const freezeAndThaw = usualScenario({
     await serverFails(stage, [frozen], victim, `${victim} is frozen`);
     await serverResumes(stage, frozen, victim, `${victim} resumes`);
   },
+
+  onProject: lossBy(frozen, ['is frozen', 'resumes']),
 });

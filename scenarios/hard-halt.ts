@@ -2,6 +2,7 @@ import { halt } from '../lab/faults/halt.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { serverReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
+import { lossBy } from './parts/on-project.ts';
 
 export const hardHalt: Scenario = {
   name: 'hard-halt',
@@ -23,4 +24,5 @@ export const hardHalt: Scenario = {
   },
 
   checks: usualChecks,
+  onProject: lossBy(halt, ['is halted', 'comes back']),
 };

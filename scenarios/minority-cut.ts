@@ -2,6 +2,7 @@ import { partition } from '../lab/faults/partition.ts';
 import { serverCount, skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, serverReturns } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { cutOff, partitionScenario } from './parts/on-project.ts';
 
 export const minorityCut = usualScenario({
   name: 'minority-cut',
@@ -37,4 +38,13 @@ export const minorityCut = usualScenario({
     );
     await serverReturns(stage, cut, victim, `${victim} can reach the others again`);
   },
+
+  onProject: partitionScenario(
+    (victim, stage) => {
+      const otherServers = stage.servers.filter((each) => each !== victim);
+      return [cutOff(victim, stage, otherServers)];
+    },
+    'is cut off from the other servers',
+    { takesClient: false },
+  ),
 });

@@ -1,6 +1,7 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import { serverFails, serverReturns } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { lossBy } from './parts/on-project.ts';
 
 const powerLoss = powerOff();
 
@@ -14,4 +15,6 @@ export const powerCut = usualScenario({
     await serverFails(stage, [powerLoss], victim, `${victim} has no power`);
     await serverReturns(stage, powerLoss, victim, `${victim} has power again`);
   },
+
+  onProject: lossBy(powerLoss, ['has no power', 'has power again']),
 });

@@ -19,4 +19,15 @@ export const rebootScenario = usualScenario({
     );
     await serverReturns(stage, restart, server, `${server} has booted`);
   },
+
+  onProject: {
+    hasVictim: true,
+    async run(stage, server) {
+      const restart = reboot();
+      stage.window('reboot', `${server} reboots`);
+      await stage.inject(restart, server);
+      await stage.heal(restart, server);
+      await stage.recover();
+    },
+  },
 });

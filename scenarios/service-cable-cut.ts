@@ -1,6 +1,7 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
 import { cutOffFromClients } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
+import { everyCableOf, serverLoss } from './parts/on-project.ts';
 
 export const serviceCableCut = usualScenario({
   name: 'service-cable-cut',
@@ -9,4 +10,6 @@ export const serviceCableCut = usualScenario({
   needs: ['link'],
 
   run: cutOffFromClients(linkCut, 'has no cable to its clients'),
+
+  onProject: serverLoss(everyCableOf, ['has no cables', 'is back']),
 });

@@ -9,6 +9,7 @@ import { stallWithinBudget } from '../lab/checks/stall-within-budget.ts';
 import { neverTwoActive } from '../lab/checks/never-two-active.ts';
 import { checksWithoutFault, usualScenario } from './parts/usual-checks.ts';
 import { drbdShows } from '../lab/software/drbd/status.ts';
+import { cutOff, partitionScenario } from './parts/on-project.ts';
 
 /** How long both servers stay active: enough for clients to write on both. */
 const splitMs = 15_000;
@@ -79,4 +80,15 @@ export const splitBrain = usualScenario({
       (check) => ![measurementSound, stallWithinBudget, neverTwoActive].includes(check),
     ),
   ],
+
+  onProject: partitionScenario(
+    (victim, stage) => {
+      const { cutOffMachine: client = victim, topology } = stage;
+      if (client === victim) return [cutOff(victim, stage)];
+      const others = topology.nodes.flatMap(({ name }) => (name === victim || name === client ? [] : name));
+      return [cutOff(victim, stage, others), cutOff(client, stage, others)];
+    },
+    'is cut off from the others',
+    { takesClient: true },
+  ),
 });

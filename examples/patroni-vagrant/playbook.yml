@@ -38,6 +38,14 @@
     - name: Write /etc/hosts
       ansible.builtin.template: { src: hosts.j2, dest: /etc/hosts, mode: '644' }
 
+    # In a partition, lab also writes from the server that is cut off.
+    - name: Store the password of the user app
+      ansible.builtin.copy:
+        content: "*:*:*:app:{{ passwords.app }}\n"
+        dest: /home/vagrant/.pgpass
+        owner: vagrant
+        mode: '600'
+
     - name: Set up the servers
       when: is_server
       block:
@@ -68,13 +76,6 @@
     - name: Set up the client
       when: not is_server
       block:
-        - name: Store the password of the user app
-          ansible.builtin.copy:
-            content: "*:*:*:app:{{ passwords.app }}\n"
-            dest: /home/vagrant/.pgpass
-            owner: vagrant
-            mode: '600'
-
         # Patroni answers with 503 until the cluster exists.
         - name: Set the replication mode
           ansible.builtin.uri:

@@ -2,6 +2,7 @@ import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import { isOwnClient, machineOf } from '../results/clients/own-client.ts';
 import type { ClientResult, RunRecord, Load } from '../results/record.ts';
 import { inSeconds, sum } from '../results/figures.ts';
+import { isOfProject } from '../results/measurement.ts';
 
 /** The largest acceptable uncertainty of a clock, given that phases are reported in tenths of a second. */
 const clockLimitMs = 50;
@@ -54,7 +55,7 @@ export const measurementSound: Check = {
     // Ignore writes that were due while the writers were starting up, i.e. before `schedule-kept`.
     const started = record.events.find(({ source, kind }) => source === 'lab' && kind === 'schedule-kept');
     return combineJudgements([
-      ...(record.measurement === undefined ? [judgeHost(record)] : []),
+      ...(record.measurement === undefined || isOfProject(record) ? [judgeHost(record)] : []),
       ...judgeLoad(record, firstFaultMs),
       judgeClocks(record),
       ...record.clients

@@ -2,6 +2,7 @@ import type { Check } from '../check.ts';
 import { harmfulErrors } from '../results/clients/client-errors.ts';
 import type { ClientResult, RunRecord } from '../results/record.ts';
 import { sumByName } from '../util/statistics.ts';
+import { cutOffClientOf } from '../results/clients/stalls-outside-windows.ts';
 
 /**
  * Fails if a write to a file system or disk returned an error, which most programs do not survive. Ignores
@@ -11,7 +12,8 @@ import { sumByName } from '../util/statistics.ts';
 export const noFailedOperation: Check = {
   name: 'no-failed-operation',
   judge(record) {
-    const { clients, faults, locks } = record;
+    const { faults, locks } = record;
+    const clients = record.clients.filter(({ name }) => name !== cutOffClientOf(record));
     if (clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
     const facts = {
       lock: locks?.outcome ?? null,

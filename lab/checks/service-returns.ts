@@ -5,6 +5,7 @@ import { historyOf, periodsOf } from '../explain/history/history.ts';
 import { loopUntilRepair } from '../explain/loops/loop-at-repair.ts';
 import { takenDownByCluster } from '../explain/history/owed-service.ts';
 import { hitsFencing } from '../results/events/fault-effects.ts';
+import { isOfProject } from '../results/measurement.ts';
 
 /**
  * Fails if the service was still down, or kept restarting, when lab began its final repair, although a server
@@ -17,6 +18,9 @@ export const serviceReturns: Check = {
     const outage = stallsUntilRepair(record)[0] ?? loopUntilRepair(record);
     if (outage === undefined) return { verdict: 'pass', message: "no client was waiting for lab's repair" };
     const { startMs, endMs } = outage;
+    // lab cannot see whether a server of the user's has current data.
+    if (isOfProject(record))
+      return { verdict: 'fail', message: 'the cluster had not restored the service when lab stepped in' };
     const history = historyOf(record);
     const atRepair = periodsOf(history, startMs, endMs).at(-1);
     if (atRepair === undefined) {

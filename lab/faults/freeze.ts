@@ -19,9 +19,11 @@ export function freeze({ provenWithinMs = 30_000 }: ProofTimeLimit = {}): Fault 
     proven: async (context) => {
       const { lab, node } = context;
       await untilPowerState(context, 'paused', provenWithinMs);
+      const paused = `${lab.provider} reports that ${node} is paused`;
+      if (lab.network.observer === 'none') return { proof: [paused] };
       const { sentence } = await untilSilent(context, provenWithinMs);
       // `lostMs` is not set, because the node still holds its address and its DRBD role when it resumes.
-      return { proof: [`${lab.provider} reports that ${node} is paused`, sentence] };
+      return { proof: [paused, sentence] };
     },
 
     heal: async ({ lab, node }) => {

@@ -14,6 +14,7 @@ export function largeFrames(cidr: string, maxBytes: number, limits?: FaultTimeLi
   return guestFault(
     {
       name: 'large-frames',
+      programs: ['nft'],
       title: `loss of frames above ${maxBytes} bytes from ${cidr}`,
       id,
       inject: `nft 'table ${table} { chain arriving { type filter hook prerouting priority -400; ${rule}; }; }'`,

@@ -1,7 +1,7 @@
 import { UsageError } from '../util/errors.ts';
 import type { Fault, FaultContext } from '../fault.ts';
 import { guestNicName, linkOf, providerNicName } from '../machines/topology.ts';
-import { untilCarrier, untilSilent } from './parts/node-polling.ts';
+import { untilCarrier, untilSilent, untilNoAnswer } from './parts/node-polling.ts';
 import type { ProofTimeLimit } from './parts/power-fault.ts';
 
 /**
@@ -23,6 +23,8 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: ProofTimeLimit
 
     proven: async (context) => {
       const cables = cablesOf(context, nic);
+      // Vagrant's own NIC carries lab's commands.
+      if (cables.includes('eth0')) return { proof: [await untilNoAnswer(context, provenWithinMs)] };
       for (const each of cables) await untilCarrier(context, each, false, provenWithinMs);
       const names = cables.map((each) => guestNicName(context.lab.topology, context.node, each));
       const where = `${names.join(', ')} of ${context.node}`;

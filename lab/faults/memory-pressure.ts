@@ -14,6 +14,7 @@ export function memoryPressure(leaveMib: number, limits?: FaultTimeLimits): Faul
   return guestFault(
     {
       name: 'memory-pressure',
+      programs: ['perl'],
       title: `memory shortage (${leaveMib} MiB available)`,
       id,
       inject: `${allocate}\necho $! > ${pidFile}`,

@@ -1,5 +1,6 @@
 import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
+import type { Topology } from '../machines/topology.ts';
 
 /** Selects the traffic between the node on which the fault is injected and its peers. */
 export interface Between {
@@ -21,10 +22,21 @@ export function partition(between: Between, limits: FaultTimeLimits = {}): Fault
   };
   return rulesFault(
     { name: 'partition', title: titles[direction], effects: effectsOfLoss(between) },
-    ({ node }) => rulesFor(node, between, { kind: 'drop' }),
+    ({ node, lab }) => {
+      const all = rulesFor(node, between, { kind: 'drop' });
+      const possible = all.filter((rule) => hasBothEnds(rule, lab.topology));
+      // The network refuses an impossible rule, and says why.
+      return possible.length > 0 ? possible : all;
+    },
     'dropped',
     limits,
   );
+}
+
+/** A peer need not be on every network. */
+function hasBothEnds({ network, from, to }: RuleRequest, { nodes }: Topology): boolean {
+  const ends = nodes.filter(({ name }) => name === from || name === to);
+  return ends.every(({ nics }) => nics.some((nic) => nic.network === network));
 }
 
 export function effectsOfLoss({ direction = 'both' }: Between): NonNullable<Fault['effects']> {

@@ -39,6 +39,7 @@ export function pause(limits?: FaultTimeLimits): Fault {
   const fault = guestFault(
     {
       name: 'pause',
+      programs: ['nft'],
       title: 'pause',
       effects: { power: 'frozen', blocksClients: true, silences: true },
       id: 'pause',

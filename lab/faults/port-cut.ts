@@ -23,6 +23,7 @@ export function portCut(port: number, limits?: FaultTimeLimits): Fault {
   return guestFault(
     {
       name: 'port-cut',
+      programs: ['nft'],
       title: `cut of TCP port ${port}`,
       effects: { blocksClients: true, silences: true },
       id: `port-cut-${port}`,

@@ -38,6 +38,7 @@ function degraded(
   return rulesFault(
     {
       name: effect.kind,
+      programs: effect.kind === 'loss' ? [] : ['tc'],
       title: `${title} to ${peer}`,
       effects: effect.kind === 'loss' ? effectsOfLoss(between) : {},
     },

@@ -2,6 +2,7 @@ import { Duplex } from 'node:stream';
 import ssh2, { type Algorithms } from 'ssh2';
 import { InfrastructureError, messageOf } from '../util/errors.ts';
 import { RemoteMachine, type Connection, type CommandChannel } from './remote-machine.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 
 export interface SshEndpoint {
   host: string;
@@ -45,8 +46,9 @@ export function generateKeyPair(comment: string): { privateKey: string; publicKe
  * that was started again may have another port.
  */
 export class SshMachine extends RemoteMachine {
-  constructor(name: string, endpoint: () => Promise<SshEndpoint>) {
-    super(name, (onClose) => connect(name, endpoint, onClose));
+  /** @param viaSudo the user of the endpoint becomes root for each command */
+  constructor(name: string, endpoint: () => Promise<SshEndpoint>, { viaSudo = false } = {}) {
+    super(name, (onClose) => connect(name, endpoint, onClose, viaSudo));
   }
 }
 
@@ -78,14 +80,20 @@ export async function openTerminal(name: string, endpoint: SshEndpoint, command:
   return await opened;
 }
 
-function connect(name: string, endpoint: () => Promise<SshEndpoint>, onClose: () => void): Connection {
+function connect(
+  name: string,
+  endpoint: () => Promise<SshEndpoint>,
+  onClose: () => void,
+  viaSudo: boolean,
+): Connection {
   const client = new ssh2.Client();
   client.setMaxListeners(64);
   let wanted = true;
   client.on('close', onClose);
   return {
     ready: handshake(name, client, endpoint, () => wanted),
-    run: (command, attach) => run(name, client, command, attach),
+    run: (command, attach) =>
+      run(name, client, viaSudo ? `sudo -n -H bash -c ${shellQuote(command)}` : command, attach),
     end: () => {
       wanted = false;
       client.destroy();

@@ -33,6 +33,7 @@ import { signalThatCutShort } from './when-to-end.ts';
 interface Prepared extends Pick<Running, 'readers'> {
   clients: Client[];
   serverFacts: ServerFacts[];
+  testsLock: boolean;
 }
 
 /**
@@ -66,7 +67,7 @@ export async function measureCluster(
     for (const caution of mountCautions(prepared.clients)) progress.note(caution);
     const journal = startJournal();
     servers = serverWatch(request.access, prepared.serverFacts, prepared.clients, journal);
-    const running = await start(request, prepared, { journal, servers, clientOutput }, operator);
+    const running = await startMeasuring(request, prepared, { journal, servers, clientOutput }, operator);
     await writeForRpo(request, operator);
     const { end } = operator.begin();
     const beganMs = journal.nowMs();
@@ -103,7 +104,12 @@ async function prepare(request: MeasureRequest, visits: Visit[], operator: Opera
     operator.warn(text);
   };
   const clients = await awaitAll(inOrder.map((visit) => visit.prepare(signal, announce)));
-  return { clients, readers: await findReaders(clients.filter(isWriting), signal), serverFacts };
+  return {
+    clients,
+    readers: await findReaders(clients.filter(isWriting), signal),
+    serverFacts,
+    testsLock: true,
+  };
 }
 
 const onScheduleWithinMs = 10_000;
@@ -111,21 +117,22 @@ const firstWritesWithinMs = 30_000;
 /** `untilAllWrite` waits for this many writes. */
 const firstWrites = 20;
 
-async function start(
+/** Follows the servers and starts the writers, and returns once all clients work. */
+export async function startMeasuring(
   { settings }: MeasureRequest,
-  { clients, readers, serverFacts }: Prepared,
+  { clients, readers, serverFacts, testsLock }: Prepared,
   {
     journal,
     servers,
     clientOutput,
-  }: Pick<Running, 'journal' | 'servers'> & { clientOutput: ClientOutput | undefined },
-  { progress, abandon: signal }: Operator,
+  }: Pick<Running, 'journal' | 'servers'> & { clientOutput?: ClientOutput | undefined },
+  { progress, abandon: signal }: Pick<Operator, 'progress' | 'abandon'>,
 ): Promise<Running> {
   const { runStartMs } = journal;
   if (serverFacts.length > 0) await progress.step('look at the healthy servers', () => servers.start(signal));
   const pair = lockPairOf(readers);
   const lock =
-    'holder' in pair
+    testsLock && 'holder' in pair
       ? await progress.step('lock a file', () =>
           startLockTest(pair.holder, pair.contender, { runStartMs, signal }),
         )

@@ -123,3 +123,14 @@ export const Measurement = z.strictObject({
   leftovers: z.array(z.string()),
 });
 export type Measurement = z.infer<typeof Measurement>;
+
+/** Returns true for a run on a user's Vagrant project: a measurement in which lab has caused the faults. */
+export function isOfProject({
+  measurement,
+  provider,
+}: {
+  measurement?: Measurement | undefined;
+  provider: string;
+}): boolean {
+  return measurement !== undefined && (provider === 'libvirt' || provider === 'virtualbox');
+}

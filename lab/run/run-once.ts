@@ -100,7 +100,8 @@ export async function runOnce(spec: LabSpec, whole: Scenario, options: RunOption
   const journal = startJournal();
   if (breakpoint !== undefined)
     labClock.after(breakpoint.atMs, () => void hostWork(lock.release().then(breakpoint.pause)));
-  const faultDelay = repeat === undefined ? null : drawFaultDelay(spec, scenario.name, repeat);
+  const { heartbeatIntervalMs } = spec.stack.manager(spec.settings);
+  const faultDelay = repeat === undefined ? null : drawFaultDelay(heartbeatIntervalMs, scenario.name, repeat);
   const session = await openSession({ spec, lab, journal, clients, captureFolder: captures?.path });
   const played: Played = { readings: { readBacks: null, final: null, versions: {} } };
   const abort = await unlessBroken(lab.broken, signal, async (inner) => {

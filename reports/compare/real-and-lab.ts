@@ -4,23 +4,22 @@ import type { PhaseChange } from '../night/phases.ts';
 import { seesOnlyClients } from '../run/measurement.ts';
 import { failoverOptionsOf } from '../../lab/results/clients/mount-options.ts';
 import { shortSeconds } from '../../lab/results/figures.ts';
+import { isOfProject } from '../../lab/results/measurement.ts';
+
+const isReal = (record: RunRecord): boolean => record.measurement !== undefined && !isOfProject(record);
 
 /** Returns true if one run measured a real cluster, and the other one ran in a lab. */
-export const isRealBesideLab = (a: RunRecord, b: RunRecord): boolean =>
-  (a.measurement === undefined) !== (b.measurement === undefined);
+export const isRealBesideLab = (a: RunRecord, b: RunRecord): boolean => isReal(a) !== isReal(b);
 
 /**
  * If lab saw no takeover in a real cluster, its longest stall is set beside the first window of the other
  * run.
  */
-export function windowsBeside({ measurement, windows }: RunRecord, other: RunRecord): Window[] {
+export function windowsBeside(record: RunRecord, other: RunRecord): Window[] {
+  const { windows } = record;
   const otherNames = other.windows.map(({ name }) => name);
   const [first] = otherNames;
-  if (
-    measurement === undefined ||
-    first === undefined ||
-    windows.some(({ name }) => otherNames.includes(name))
-  )
+  if (!isReal(record) || first === undefined || windows.some(({ name }) => otherNames.includes(name)))
     return windows;
   const longest = windows.toSorted((a, b) => (b.stallSeconds ?? 0) - (a.stallSeconds ?? 0))[0];
   return windows.map((window) => (window === longest ? { ...window, name: first } : window));
@@ -61,7 +60,7 @@ export function whyRealDiffers(
   window: ComparedWindow | undefined,
   settings: readonly string[],
 ): string[] {
-  const [real, inLab] = a.measurement === undefined ? [b, a] : [a, b];
+  const [real, inLab] = isReal(a) ? [a, b] : [b, a];
   const sign = real === b ? 1 : -1;
   const longerOrLess = (difference: number): string =>
     `${shortSeconds(Math.abs(difference))} ${sign * difference > 0 ? 'longer' : 'less'}`;

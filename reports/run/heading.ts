@@ -1,5 +1,6 @@
 import { faultsWindow } from '../../lab/results/clients/final-repair.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
+import { isOfProject } from '../../lab/results/measurement.ts';
 
 /** Returns true for a scenario in YAML, or for a try of a hunt. */
 export const isFromSteps = ({ windows }: Pick<RunRecord, 'windows'>): boolean =>
@@ -7,9 +8,10 @@ export const isFromSteps = ({ windows }: Pick<RunRecord, 'windows'>): boolean =>
 
 /** Names a run. A scenario in YAML is only named after its file, so its title says more. */
 export function headingOf(
-  record: Pick<RunRecord, 'windows' | 'scenario' | 'stack' | 'title' | 'measurement'>,
+  record: Pick<RunRecord, 'windows' | 'scenario' | 'stack' | 'title' | 'measurement' | 'provider'>,
 ): string {
   const { scenario, stack, title, measurement } = record;
-  if (measurement !== undefined) return measurement.name === null ? title : `${measurement.name}: ${title}`;
+  if (measurement !== undefined && !isOfProject(record))
+    return measurement.name === null ? title : `${measurement.name}: ${title}`;
   return isFromSteps(record) ? `${title} (${stack})` : `${scenario} on ${stack}`;
 }

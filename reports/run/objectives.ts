@@ -6,8 +6,9 @@ import {
   type Figure,
 } from '../../lab/results/clients/objectives.ts';
 import { shortSeconds } from '../../lab/results/figures.ts';
-import type { RunRecord } from '../../lab/results/record.ts';
+import { maxStallIn, type RunRecord } from '../../lab/results/record.ts';
 import { roundSeconds } from '../shared/figures.ts';
+import { isOfProject } from '../../lab/results/measurement.ts';
 
 /** Shows milliseconds if the figure would otherwise look like an objective that it has missed. */
 function figureInWords({ seconds, isLowerBound }: Figure, objectiveSeconds = NaN): string {
@@ -18,6 +19,7 @@ function figureInWords({ seconds, isLowerBound }: Figure, objectiveSeconds = NaN
 
 /** States the recovery time and the recovery point of a measurement, each with its objective. */
 export function objectiveSentences(record: RunRecord): string[] {
+  if (isOfProject(record)) return [projectLimitSentence(record)];
   const time = recoveryTimeOf(record);
   const point = recoveryPointOf(record);
   const isLossFree = point.figure?.seconds === 0;
@@ -30,6 +32,14 @@ export function objectiveSentences(record: RunRecord): string[] {
       ? damageSentence
       : sentenceOf('recovery point', 'RPO', point, what, withoutRpo),
   ];
+}
+
+/** lab does not know the timers of a Vagrant project, so only the user can set a limit. */
+function projectLimitSentence(record: RunRecord): string {
+  const maxStall = maxStallIn(record);
+  return maxStall === undefined
+    ? 'No limit for a stall was set (--max-stall).'
+    : `The limit for a stall is ${shortSeconds(maxStall)} (--max-stall).`;
 }
 
 function sentenceOf(

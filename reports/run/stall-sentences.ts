@@ -10,6 +10,7 @@ import { counted } from '../../lab/util/text/counted.ts';
 import { listed, moment } from '../shared/figures.ts';
 import { seesOnlyClients, whatStalls } from './measurement.ts';
 import { failedStallCheck, mainOutage, budgetOf } from '../../lab/explain/main-outage.ts';
+import { isOfProject } from '../../lab/results/measurement.ts';
 
 /**
  * Returns the length of an outage. If the outage never ended, or lab had to step in, that is only a lower
@@ -83,7 +84,7 @@ function evidenceSentences({ evidence: { obstacle, line }, startMs }: Outage): s
  */
 function whenClause(outage: Outage, previous: Outage | undefined, record: RunRecord): string {
   const { windows, trigger, startMs, isClean, causes } = outage;
-  if (record.measurement !== undefined) return whenMeasured(outage, record);
+  if (record.measurement !== undefined && !isOfProject(record)) return whenMeasured(outage, record);
   const [window] = windows;
   const [subject = '', ...rest] = window?.title.split(' ') ?? [];
   const machines = ['both', ...Object.keys(record.versions), ...record.faults.map(({ node }) => node)];

@@ -18,9 +18,9 @@ process.on('exit', () => {
   if (process.env['LAB_TEST_KEEP'] === undefined) rmSync(workFolder, { recursive: true, force: true });
 });
 
-/** The clusters in examples/. */
+/** The clusters in examples/ that lab can audit. */
 export const published = readdirSync(new URL('../../examples', import.meta.url)).filter(
-  (name) => !name.endsWith('-client'),
+  (name) => !/-(?:client|vagrant)$/.test(name),
 );
 
 export const example = (name: string) =>

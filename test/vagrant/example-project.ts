@@ -1,7 +1,7 @@
 import { execa } from 'execa';
 import { existsSync } from 'node:fs';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { ensureExampleBox } from './example-box.ts';
 import { testFolder, workFolder } from './lab.ts';
 
@@ -34,7 +34,16 @@ export interface ExampleProject {
  * Copies a Vagrant project from examples/ into the work folder. It gets a separate VAGRANT_HOME, in which the
  * tests' box replaces the public one. No machine is started.
  */
-export async function exampleProject(name: string): Promise<ExampleProject> {
+export function exampleProject(name: string): Promise<ExampleProject> {
+  return copyOf(join(import.meta.dirname, '..', '..', 'examples', name));
+}
+
+/** The same for a project in test/fixtures/projects/. */
+export function fixtureProject(name: string): Promise<ExampleProject> {
+  return copyOf(join(import.meta.dirname, '..', 'fixtures', 'projects', name));
+}
+
+async function copyOf(source: string): Promise<ExampleProject> {
   const home = join(testFolder(), 'example-vagrant-home');
   const env = {
     VAGRANT_HOME: home,
@@ -53,7 +62,7 @@ export async function exampleProject(name: string): Promise<ExampleProject> {
     });
     await writeFile(join(home, 'Vagrantfile'), settings);
   }
-  const folder = join(workFolder(), name);
-  await cp(join(import.meta.dirname, '..', '..', 'examples', name), folder, { recursive: true });
+  const folder = join(workFolder(), basename(source));
+  await cp(source, folder, { recursive: true });
   return { folder, env };
 }

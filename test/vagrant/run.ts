@@ -15,10 +15,11 @@ import { debian13 } from '../../lab/machines/platforms/debian-13.ts';
 import { ensureImage } from '../../lab/providers/qemu/image.ts';
 import { silent } from '../../lab/util/progress.ts';
 import { insideNamespaces } from '../namespaces.ts';
-import { vagrantNeeds } from '../needs.ts';
+import { vagrantNeeds, exampleNeeds } from '../needs.ts';
 import { usePrivateRuntime } from '../private-runtime.ts';
 import { debianServer } from './cloud-image.ts';
 import { furnishLibvirt } from './libvirt-room.ts';
+import { ensureExampleBox } from './example-box.ts';
 
 const project = join(import.meta.dirname, '..', '..');
 const runTimeoutMs = 240 * 60_000;
@@ -28,18 +29,20 @@ const withoutGuests = ['--no-config', '--timeout=300000', 'test/vagrant/1*.test.
 
 /** Outside: as the user started it. Inside: in namespaces, where nothing has to be undone. */
 async function outside(args: string[]): Promise<number> {
-  const missing = missingRequirements(thisHost(process.env), vagrantNeeds);
+  const hasGuests = args[0] !== '--no-guests';
+  const needs = hasGuests ? [...vagrantNeeds, ...exampleNeeds] : vagrantNeeds;
+  const missing = missingRequirements(thisHost(process.env), needs);
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     return unavailable('the test needs Linux and root, for namespaces');
   if (missing.length > 0) return unavailable(installRequirementsCommand(missing, 'apt', { root: true }));
   // There is no network inside.
-  if (args[0] !== '--no-guests') {
+  if (hasGuests) {
     const signal = AbortSignal.timeout(runTimeoutMs);
     for (const platform of [debian12, twinSystem]) await ensureImage(platform, silent, signal);
     await ensureTools(silent, signal);
   }
-  if (args[0] !== '--no-guests' && args[0] !== '--exec')
-    await Promise.all([debian12, debian13].map(debianServer));
+  if (hasGuests && args[0] !== '--exec')
+    await Promise.all([...[debian12, debian13].map(debianServer), ensureExampleBox()]);
   return await insideNamespaces(fileURLToPath(import.meta.url), args, {
     folderPrefix: '/tmp/lab-vagrant-',
     timeoutMs: runTimeoutMs,

@@ -20,7 +20,7 @@ import { mainWorkload } from '../../lab/stack/lookups.ts';
 export type Cluster = Awaited<ReturnType<typeof standaloneCluster>>;
 
 /**
- * Writes faster.rb, which loads the Vagrantfile and boots the packed box as the provider qemu does. Emulated,
+ * Writes Vagrantfile.faster, which loads the Vagrantfile and boots the packed box as the provider qemu does. Emulated,
  * GRUB's way takes minutes.
  */
 async function writeFasterBoot(cwd: string): Promise<void> {
@@ -37,7 +37,7 @@ Vagrant.configure("2") do |config|
   end
 end
 `;
-  await writeFile(join(cwd, 'faster.rb'), text);
+  await writeFile(join(cwd, 'Vagrantfile.faster'), text);
 }
 
 /** Writes the folder of a standalone cluster for libvirt. */
@@ -61,7 +61,7 @@ export async function standaloneCluster(
   };
   await write();
   if (packed !== undefined) await writeFasterBoot(cwd);
-  const faster = packed === undefined ? {} : { VAGRANT_VAGRANTFILE: 'faster.rb' };
+  const faster = packed === undefined ? {} : { VAGRANT_VAGRANTFILE: 'Vagrantfile.faster' };
   const logins = new Map<string, string>();
   const run = async (command: string, env: NodeJS.ProcessEnv = {}): Promise<string> => {
     const { stdout } = await execa('vagrant', command.split(' '), {
@@ -108,7 +108,7 @@ export async function standaloneCluster(
       marks.map((path) => [path.split('/')[0] ?? '', statSync(join(machines, path)).mtimeMs]),
     );
   };
-  return { stack, complete, write, vagrant, on, until };
+  return { stack, folder: cwd, complete, write, vagrant, on, until };
 }
 
 /**

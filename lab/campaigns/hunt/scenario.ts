@@ -8,7 +8,7 @@ import type { FaultSite } from '../../faults/parts/fault-site.ts';
 import { powerOff } from '../../faults/power-off.ts';
 import { reset } from '../../faults/reset.ts';
 import type { EventKind } from '../../results/events/event-kinds.ts';
-import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunts/hunt-steps.ts';
+import { stepInWords, type OwnStep as Step } from '../../results/hunts/hunt-steps.ts';
 import { rethrowAsClusterFailure, runWithRetries } from '../../stack/repair-commands.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
 import type { FaultTargets } from '../../stack/fault-targets.ts';
@@ -29,11 +29,11 @@ import { allowingOutage, servedWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 import { restarts } from '../../results/events/fault-effects.ts';
 import { serviceStays } from '../../checks/service-stays.ts';
+import { faultOptionsOf, targetsOf, type Servers } from './step-targets.ts';
+import { stepsOnProject } from './steps-on-project.ts';
 
 const operatorActions = ['heal', 'move', 'reattach', 'run'];
 export const actionNames = [...operatorActions, 'slow-start', ...namedFaults.map(({ name }) => name)];
-
-type Servers = Record<Role, string>;
 
 interface NamedSteps {
   name: string;
@@ -78,6 +78,7 @@ export function scenarioOf({ name, title, expect, steps }: NamedSteps): Scenario
       return undefined;
     },
     run: (stage) => runStepsAndRepair(stage, steps),
+    onProject: stepsOnProject(steps, expect),
     checks: [
       stepsTaken,
       ...(steps.every((each) => operatorActions.includes(each.do)) ? [] : [faultsProven]),
@@ -91,9 +92,6 @@ export function scenarioOf({ name, title, expect, steps }: NamedSteps): Scenario
     ],
   };
 }
-
-const targetsOf = ({ on }: Step, servers: Servers): string[] =>
-  on === 'both' ? Object.values(servers) : [on === 'active' || on === 'standby' ? servers[on] : on];
 
 /**
  * Throws if an action does not apply to a machine. Only servers are monitored and repaired, so steps on other
@@ -112,11 +110,7 @@ function ensureActionApplies(
 
 function faultOf(step: Step, servers: Servers, site: FaultSite): Fault {
   if (step.do === 'slow-start') return slowStart(site.targets.clusterService);
-  const options = Object.entries(step.with ?? {}).map(
-    ([name, value]) =>
-      [name, value === 'active' || value === 'standby' ? servers[value] : String(value)] as const,
-  );
-  return faultNamed(step.do).make(Object.fromEntries(options), site, { ttlMs: 4 * defaultTtlMs });
+  return faultNamed(step.do).make(faultOptionsOf(step, servers), site, { ttlMs: 4 * defaultTtlMs });
 }
 
 async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<void> {

@@ -6,7 +6,7 @@ import { HostError, LabError, UsageError, inQuotes } from '../../util/errors.ts'
 import { didYouMean, named } from '../../util/input/did-you-mean.ts';
 import { cellKey, type NightCell } from '../../results/nights/night.ts';
 import type { Provider } from '../../provider.ts';
-import type { Scenario } from '../../scenario.ts';
+import { whyUnsuited, type Scenario } from '../../scenario.ts';
 import { checkedSettings, flattenSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import type { LoadedNightConfig } from './config.ts';
@@ -155,7 +155,7 @@ function obstacleTo(
 ): { why: string; isUnsupported?: true } | undefined {
   const unsupported = whyUnsupported(provider, scenario.needs);
   if (unsupported !== undefined) return { why: unsupported, isUnsupported: true };
-  const why = whyNoLoad(cluster.stack, cluster.settings) ?? scenario.unsuited?.(cluster);
+  const why = whyNoLoad(cluster.stack, cluster.settings) ?? whyUnsuited(scenario, cluster);
   return why === undefined ? undefined : { why };
 }
 

@@ -85,7 +85,10 @@ export async function openPool({ home, program, keepsClusters }: PoolOptions): P
       const broken = `the worker of this run ${end.died}`;
       progress.note(broken);
       const { repeat } = options;
-      const faultDelay = repeat === undefined ? null : drawFaultDelay(spec, scenario.name, repeat);
+      const faultDelay =
+        repeat === undefined
+          ? null
+          : drawFaultDelay(spec.stack.manager(spec.settings).heartbeatIntervalMs, scenario.name, repeat);
       const record = emptyRecord(spec, scenario, broken);
       return await saveRecord({ ...record, blow: faultDelay, workerDied: true }, runOptions);
     } finally {

@@ -43,8 +43,9 @@ export async function runUnattended(
     progress.note(`failed: ${error.message}`);
     return await saveRecord(emptyRecord(spec, scenario, error.message), options);
   });
-  await runner.writePage(finished.record, finished.directory).catch((error: unknown) => {
-    progress.note(`its report could not be written: ${messageOf(error)}`);
-  });
+  for (const { record, directory } of finished.each ?? [finished])
+    await runner.writePage(record, directory).catch((error: unknown) => {
+      progress.note(`its report could not be written: ${messageOf(error)}`);
+    });
   return finished.record;
 }

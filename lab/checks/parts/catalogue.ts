@@ -84,6 +84,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
       'the cluster is unhealthy at the end (usually after a wait of two minutes), ' +
       'or a server is [unable to take over](troubleshooting.md#a-standby-that-cannot-take-over)',
     unknownIf: 'its health could not be read',
+    note: 'On a [Vagrant project](own-vagrant.md), it is your command `healthy` that decides. Without one, this is not checked.',
   },
   'came-to-rest': {
     question: 'Did the cluster settle after the scenario?',
@@ -98,7 +99,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
       'although a running server has current data and no fault except one of its fence device',
     unknownIf: "the servers' states were not recorded",
     judges: everyRunIfProblem,
-    note: 'It is left out if `served-when-owed` or `stall-within-budget` has already failed. `expect: outage` makes it pass.',
+    note: 'It is left out if `served-when-owed` or `stall-within-budget` has already failed. `expect: outage` makes it pass. On a [Vagrant project](own-vagrant.md), `lab` cannot see who has current data, so any such outage fails.',
   },
   'no-kernel-crash': {
     question: 'Did every kernel survive?',

@@ -11,12 +11,17 @@ import { neverTwoActive } from '../never-two-active.ts';
 import { notCutShort } from '../not-cut-short.ts';
 import { onePrimary } from '../one-primary.ts';
 import { stallWithinBudget } from '../stall-within-budget.ts';
+import { isOfProject } from '../../results/measurement.ts';
+import { faultsProven } from '../faults-proven.ts';
+import { redundancyRestored } from '../redundancy-restored.ts';
 
 /** Returns the checks of a measurement of a real cluster, besides those of every run. */
 export function measurementChecks(record: RunRecord): Check[] {
   return [
     ...(record.measurement?.cutShortBy === undefined ? [] : [notCutShort]),
-    failoverSeen,
+    // A proven fault that stalls nobody is a result. Without proof, it may have been no fault at all.
+    isOfProject(record) ? faultsProven : failoverSeen,
+    ...(record.final === null ? [] : [redundancyRestored]),
     ...(databasesOf(record).some(({ hosts }) => hosts.length > 1) ? [onePrimary] : []),
     ...(maxStallIn(record) === undefined ? [] : [stallWithinBudget]),
     ...(record.measurement?.rpoSeconds === undefined ? [] : [lossWithinRpo]),

@@ -14,6 +14,7 @@ import type { ClusterRequest } from '../labs/request.ts';
 import { twinFrom } from '../load/load-twin.ts';
 import { askAboutConfigurations, type OpenedCluster } from '../load/open-cluster.ts';
 import { scenarioNamed } from '../registry/scenarios.ts';
+import { ownVagrantHint } from '../../own-cluster/input/no-configuration.ts';
 
 export interface AuditRequest {
   /** The folder or archive with the files. */
@@ -102,7 +103,7 @@ async function planTwin(
     const reason = finding('no-twin', 'note', error.at, {
       message: `lab cannot build a twin${isPartial ? ' from the part that it could read' : ''}: ${error.reason}.`,
       consequence: 'No scenario can run on these files.',
-      remedy: asSentence(error.hint ?? ''),
+      remedy: `${asSentence(error.hint ?? '')} Or, ${ownVagrantHint}.`,
     });
     return { twinNotes: [reason] };
   }

@@ -1,17 +1,23 @@
 import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { entryFile, knownVagrantLabs } from '../../providers/vagrant/all-labs.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { isRunning, listLabs, providerOfLab, unfinishedLabs } from '../labs/known-labs.ts';
-import { failedLabs, failedLogsDirectory, labDirectory, labsHome } from '../../run/cluster/lab-folder.ts';
+import { isRunning, listLabs, providerOfLab, unfinishedLabs, vagrantfileOf } from '../labs/known-labs.ts';
+import {
+  failedLabs,
+  failedLogsDirectory,
+  labDirectory,
+  labsHome,
+  readLabJson,
+} from '../../run/cluster/lab-folder.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { printResult, printNote } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { openProvider } from '../registry/providers.ts';
 import { checkedName, labNameOf } from '../labs/lab-name.ts';
-import { existingLab } from '../labs/request.ts';
+import { existingLab, specOf } from '../labs/request.ts';
 
 export const examples: Examples = [
   ['lab down', 'the only lab in this folder'],
@@ -22,7 +28,7 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
-      'Stop a cluster. Its snapshot is kept, so that the next start takes only seconds. A half-built cluster is deleted.',
+      'Stop a cluster. Its snapshot is kept, so that the next start takes only seconds. A half-built cluster is deleted. The machines of your own Vagrant project are only halted.',
     )
     .argument('[lab]', 'name of the lab (default: --name, or the only lab)')
     .option('--all', 'stop all your labs, in every folder')
@@ -77,7 +83,7 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
     const name = basename(directory);
     try {
       if (!(await mayBeRunning(itsHome, name))) continue;
-      await takeDown(itsHome, name, false);
+      await takeDown(context, itsHome, name, false);
       ended.push(directory);
       if (!existsSync(directory)) deleted.push(name); // A half-built lab is deleted even without --purge.
     } catch (error) {
@@ -85,7 +91,7 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
       failures.push(error);
     }
   }
-  if (purge) deleted.push(...(await purgeHere(home, vagrantLabs)));
+  if (purge) deleted.push(...(await purgeHere(context, home, vagrantLabs)));
   // Throw only now, so that one failure does not keep the other labs from being stopped.
   if (failures.length > 0) throw failures[0];
   return { ended, deleted: [...new Set(deleted)] };
@@ -94,7 +100,11 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
 /**
  * Deletes the labs of the working folder, and returns their names. Labs in other folders may still be needed.
  */
-async function purgeHere(home: string, vagrantLabs: readonly string[]): Promise<string[]> {
+async function purgeHere(
+  context: CliContext,
+  home: string,
+  vagrantLabs: readonly string[],
+): Promise<string[]> {
   const known = (await listLabs(home)).map((lab) => lab.description.name);
   const vagrantLabsHere = vagrantLabs.filter((each) => dirname(each) === home).map((each) => basename(each));
   const names = new Set([
@@ -103,7 +113,7 @@ async function purgeHere(home: string, vagrantLabs: readonly string[]): Promise<
     ...(await unfinishedLabs(home)),
     ...(await failedLabs(home)),
   ]);
-  for (const name of names) await takeDown(home, name, true);
+  for (const name of names) await takeDown(context, home, name, true);
   return [...names];
 }
 
@@ -117,16 +127,29 @@ async function takeOneDown(context: CliContext, options: GlobalOptions, purge: b
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));
   const name = hasFiles ? named : (await existingLab(context, options)).description.name;
   const ended = (await mayBeRunning(home, name)) ? [name] : [];
-  await takeDown(home, name, purge);
+  await takeDown(context, home, name, purge);
   return { ended, deleted: existsSync(labDirectory(home, name)) ? [] : [name] };
 }
 
 async function mayBeRunning(home: string, name: string): Promise<boolean> {
   const provider = (await providerOfLab(home, name)) ?? 'qemu';
-  return await isRunning(home, { name, provider }).catch(() => true);
+  const description = await readLabJson(labDirectory(home, name));
+  return await isRunning(home, description ?? { name, provider }).catch(() => true);
 }
 
-async function takeDown(home: string, name: string, purge: boolean): Promise<void> {
+async function takeDown(context: CliContext, home: string, name: string, purge: boolean): Promise<void> {
+  const directory = labDirectory(home, name);
+  const description = await readLabJson(directory);
+  const file = description && vagrantfileOf(description);
+  if (description !== undefined && file !== undefined) {
+    const project = existsSync(file)
+      ? (await specOf({ description, directory }, context)).stack.project
+      : undefined;
+    if (project !== undefined)
+      await (await import('../labs/project.ts')).downProject(context, project, purge);
+    if (purge) await rm(directory, { recursive: true, force: true });
+    return;
+  }
   const providerName = (await providerOfLab(home, name)) ?? 'qemu';
   const provider = await openProvider(providerName, { home, boxFor: () => undefined });
   await down({ provider, home, name }, { purge });

@@ -5,6 +5,8 @@ import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { existingLab, specOf } from '../labs/request.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { Progress } from '../../util/progress.ts';
 
 export const examples: Examples = [
   ['lab heal', 'after lab inject'],
@@ -21,15 +23,20 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const options = command.optsWithGlobals();
       const spec = await specOf(await existingLab(context, options), context);
       const healed = await withProgress(context, options, (progress) =>
-        progress.step('find and heal faults', () =>
-          onRunningLab(spec, { lockPurpose: 'healing it' }, context.signal, async (lab) => {
-            const found = await healLab(lab, context.signal);
-            await letSettle(lab, spec, { progress, signal: context.signal });
-            return found;
-          }),
-        ),
+        progress.step('find and heal faults', () => heal(context, spec, progress)),
       );
       const text = healed.length === 0 ? 'found no fault to heal' : healed.join('\n');
       printResult(context, options, { healed }, text);
     });
+}
+
+async function heal(context: CliContext, spec: LabSpec, progress: Progress): Promise<string[]> {
+  const { project } = spec.stack;
+  if (project !== undefined)
+    return await (await import('../labs/project.ts')).healFaults(context, project, progress);
+  return await onRunningLab(spec, { lockPurpose: 'healing it' }, context.signal, async (lab) => {
+    const found = await healLab(lab, context.signal);
+    await letSettle(lab, spec, { progress, signal: context.signal });
+    return found;
+  });
 }

@@ -46,9 +46,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const topology = spec.stack.topology(spec.settings);
       const ttlMs = Math.max(minimumTtlMs, 2 * (holdMs ?? 0));
       const fault = faultType.make(optionsOf(name, words), { node, targets, topology }, { ttlMs });
-      const proof = await withProgress(context, options, (progress) =>
-        inject(spec, fault, node, { progress, signal: context.signal, holdMs }),
-      );
+      const { project } = spec.stack;
+      const proof = await withProgress(context, options, async (progress) => {
+        if (project === undefined)
+          return await inject(spec, fault, node, { progress, signal: context.signal, holdMs });
+        const { injectFault } = await import('../labs/project.ts');
+        return await injectFault(context, project, { fault, node }, { progress, holdMs });
+      });
       // Without --for, the fault stays in place after this command exits.
       const stands = holdMs === undefined;
       const endsAfterSeconds = stands && fault.ttlMs !== undefined ? fault.ttlMs / 1000 : null;

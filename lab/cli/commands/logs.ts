@@ -1,5 +1,5 @@
 import { labsHome } from '../../run/cluster/lab-folder.ts';
-import { messageOf } from '../../util/errors.ts';
+import { messageOf, UsageError } from '../../util/errors.ts';
 import type { Lab } from '../../provider.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { attach } from '../../run/cluster/life-cycle.ts';
@@ -47,10 +47,19 @@ async function logsOfRunningLab(
 ): Promise<LogPart[]> {
   const spec = await specOf(await labToInspect(context, options), context);
   if (node !== undefined) ensureNodeExists(spec, node);
+  const isProject = spec.stack.project !== undefined;
+  if (isProject && onlyConsoles)
+    throw new UsageError('lab does not record the consoles of a Vagrant project', 'leave out --console');
   using lab = await attach(spec, context.signal);
   const nodes = node === undefined ? lab.topology.nodes.map((each) => each.name) : [node];
   const files = onlyConsoles ? [] : spec.stack.logFiles;
-  const reading = nodes.map((each) => readLogs(lab, each, files, lines, context.signal));
+  const commands = new Map(files.map((file) => [file, `tail -n ${lines} ${shellQuote(file)}`]));
+  if (isProject) commands.set('journal', `journalctl --no-pager -n ${lines}`);
+  const reading = nodes.map(async (each) => [
+    // The console is available even if the node does not respond.
+    ...(isProject ? [] : [{ node: each, source: 'console', text: await lab.console(each, lines) }]),
+    ...(await readLogs(lab, each, commands, context.signal)),
+  ]);
   return (await Promise.all(reading)).flat();
 }
 
@@ -70,29 +79,25 @@ async function logsOfFailedStart(
   );
 }
 
-/**
- * Returns the last lines of a node's console and log files. The console is available even if the node does
- * not respond.
- */
+/** @param commands for each log, the command that prints its last lines */
 async function readLogs(
   lab: Lab,
   node: string,
-  files: readonly string[],
-  lines: number,
+  commands: ReadonlyMap<string, string>,
   signal: AbortSignal,
 ): Promise<LogPart[]> {
-  const parts: LogPart[] = [{ node, source: 'console', text: await lab.console(node, lines) }];
-  for (const file of files) {
+  const parts: LogPart[] = [];
+  for (const [source, command] of commands) {
     try {
-      const { stdout, status } = await lab.machine(node).exec(`tail -n ${lines} ${shellQuote(file)}`, {
+      const { stdout, status } = await lab.machine(node).exec(command, {
         allowFailure: true,
         timeoutMs: 20_000,
         signal,
       });
-      if (status === 0) parts.push({ node, source: file, text: stdout });
+      if (status === 0) parts.push({ node, source, text: stdout });
     } catch (error) {
       if (signal.aborted) throw error;
-      parts.push({ node, source: file, text: `(not available: ${messageOf(error)})` });
+      parts.push({ node, source, text: `(not available: ${messageOf(error)})` });
       break;
     }
   }

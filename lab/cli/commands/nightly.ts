@@ -134,6 +134,7 @@ async function prepareNight(
       context,
       options,
       request.loadedConfig.config.provider,
+      host.stacks.find((stack) => stack.project !== undefined)?.project,
     );
     // The jobs of a CI system run on other hosts, whose kind of time may differ from that of this one.
     const isForCiJobs = options.format === 'github' || options.format === 'gitlab';

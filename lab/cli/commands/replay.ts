@@ -32,6 +32,7 @@ import { openProvider } from '../registry/providers.ts';
 import { scenarios } from '../registry/scenarios.ts';
 import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
 import { labOf, timingOf } from '../results/failed-runs.ts';
+import { isOfProject } from '../../results/measurement.ts';
 
 const otherReleaseWarning =
   'was recorded by a release of lab that ran different commands in the machines, so the times of the replay may differ';
@@ -97,6 +98,11 @@ async function replayOf(
   record: RunRecord,
   file: string | undefined,
 ): Promise<Replay> {
+  if (isOfProject(record))
+    throw new UsageError(
+      `${record.id} ran in real time on a Vagrant project, so it cannot be replayed`,
+      `run it again with 'lab scenario ${record.scenario}'`,
+    );
   if (record.measurement !== undefined)
     throw new UsageError(
       `${record.id} measured a real cluster, so it cannot be replayed`,

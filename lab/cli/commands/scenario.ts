@@ -25,10 +25,13 @@ import { labRequest, type ClusterOptions } from '../labs/request.ts';
 import { scenarios } from '../registry/scenarios.ts';
 import { checkOwn } from '../load/check-own.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
+import { whyUnsuited } from '../../scenario.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
 
 export const examples: Examples = [
   ['lab scenario hard-halt --stack heartbeat-sarge', 'start here'],
   ['lab scenario hard-halt --stack ./my-cluster', 'on a twin of your own cluster'],
+  ['lab scenario hard-halt --stack ./Vagrantfile --on each', 'on every server of your Vagrant project'],
   ['lab scenario hard-halt --set deadtime=5 --repeat 5', 'median and worst of five runs'],
   ['lab scenario hard-halt --max-stall 30', 'fail if a client waits for more than 30 s'],
   ['lab scenario hard-halt --load stream', 'while the clients write large files'],
@@ -48,6 +51,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(currentEditionOption)
     .addOption(setOption);
   withRunOptions(base)
+    .option(
+      '--on <server>',
+      'in a Vagrant project: break this server, or each in turn (default: the active one)',
+    )
     .option('--failed', 'repeat the newest runs that did not pass, with the same settings and timing')
     .option('--check', 'validate your scenario or stack files without starting anything')
     .option('--keep', 'leave the cluster running afterwards')
@@ -65,7 +72,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         await checkOwn(context, options, names);
         return;
       }
-      const conflictingOption = (['edition', 'set', 'seed', 'client', 'load'] as const).find(
+      const conflictingOption = (['edition', 'set', 'seed', 'client', 'load', 'on'] as const).find(
         (name) => command.getOptionValueSource(name) === 'cli',
       );
       if (options.failed === true && conflictingOption !== undefined)
@@ -92,6 +99,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           : { batches: [await planBatch(context, { ...options, stack }, selection, repeat)], skipped: 0 };
       const planned = batches.flatMap(({ runs }) => runs.flatMap(({ repeats }) => repeats)).length;
       const isSingleRun = planned === 1;
+      const project = batches[0]?.spec.stack.project?.file;
       const records: RunRecord[] = [];
       try {
         await withProgress(context, options, async (progress) => {
@@ -103,7 +111,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       } finally {
         const results = resolve(context.cwd, options.out);
         const savedRuns = records.map((record) => ({ record, directory: join(results, record.id) }));
-        await writeReports(context, options, savedRuns, skipped + planned - records.length);
+        await writeReports(context, options, savedRuns, skipped + Math.max(0, planned - records.length));
         printRuns(context, options, records, { asRepeats: repeat > 1 });
       }
       if (options.json !== true) {
@@ -113,7 +121,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         if (records.length > 1 && batches.flatMap(({ runs }) => runs).length > 1)
           print(context, tally(records));
         if (records.some(({ verdict }) => verdict !== 'pass'))
-          print(context, `Repeat:  ${repeatCommand(names, { ...options, stack }, context.env)}`);
+          print(context, `Repeat:  ${repeatCommand(names, { ...options, stack, project }, context.env)}`);
       }
       // Count a run that --failed could not repeat as unknown, because it might still fail.
       context.exitWith(exitCodeOf(records, skipped));
@@ -122,18 +130,18 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 
 async function planBatch(
   context: CliContext,
-  options: GlobalOptions & ClusterOptions & { seed?: string | undefined; maxStall?: string | undefined },
+  options: GlobalOptions & ClusterOptions & Partial<Record<'seed' | 'maxStall' | 'on', string | undefined>>,
   selection: ScenarioSelection,
   repeat: number,
 ): Promise<Batch> {
   const seed = seedOf(options.seed, repeat);
-  const request = await labRequest(context, options, options);
-  const { spec } = request;
+  const request = await labRequest(context, options, { ...options, takesProject: true });
+  const spec = withVictim(request.spec, options.on);
   for (const scenario of selection.named) ensureSuited(scenario, spec);
   const chosen = [...selection.named];
-  // Skip scenarios that only matched a pattern and do not apply to this stack. `unsuited` returns the reason.
+  // Skip scenarios that only matched a pattern and do not apply to this stack.
   for (const scenario of selection.matched) {
-    const why = scenario.unsuited?.({ stack: spec.stack, settings: spec.settings });
+    const why = whyUnsuited(scenario, spec);
     if (why === undefined) chosen.push(scenario);
     else printNote(context, `note: ${scenario.name} is skipped: ${why}`);
   }
@@ -142,7 +150,16 @@ async function planBatch(
   const repeats = Array.from({ length: repeat }, (_, i) =>
     seed === undefined ? undefined : { seed, run: i + 1, of: repeat },
   );
-  return { ...request, runs: chosen.map((scenario) => ({ scenario, repeats })) };
+  return { ...request, spec, runs: chosen.map((scenario) => ({ scenario, repeats })) };
+}
+
+function withVictim(spec: LabSpec, on: string | undefined): LabSpec {
+  if (on === undefined) return spec;
+  if (spec.stack.project !== undefined) return { ...spec, settings: { ...spec.settings, on } };
+  throw new UsageError(
+    `--on is for Vagrant projects; the scenarios of ${spec.stack.name} choose their server themselves`,
+    'standby-loss breaks the standby, and steps in YAML can name any server',
+  );
 }
 
 function tally(records: readonly RunRecord[]): string {

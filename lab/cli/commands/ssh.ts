@@ -115,6 +115,7 @@ async function openShell(access: ShellAccess, context: CliContext): Promise<numb
       ...['-o', `UserKnownHostsFile="${knownHosts}"`, '-o', 'StrictHostKeyChecking=yes'],
       ...['-o', 'IdentitiesOnly=yes', '-o', 'LogLevel=ERROR'],
       `${access.user}@${access.host}`,
+      ...(access.viaSudo === true ? ['-t', 'sudo -n -i'] : []),
     ],
     { stdio: 'inherit', reject: false },
   );

@@ -1,7 +1,7 @@
 import { activeFaults } from '../../faults/parts/standing-faults.ts';
 import { attach } from '../../run/cluster/life-cycle.ts';
 import { exitCode, messageOf } from '../../util/errors.ts';
-import { listLabs, unfinishedLabs, unfinishedNote } from '../labs/known-labs.ts';
+import { listLabs, unfinishedLabs, unfinishedNote, vagrantfileOf } from '../labs/known-labs.ts';
 import { labsHome, type KnownLab } from '../../run/cluster/lab-folder.ts';
 import type { Health } from '../../stack.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
@@ -81,7 +81,7 @@ function renderStatus(labs: readonly KnownLab[], health: ReadonlyMap<string, Hea
       problem ?? '',
       busyWith === null ? '' : `in use: ${busyWith}`,
       dirty ? 'changed by a test; the next start restores its snapshot' : '',
-      description.snapshot === null ? 'no snapshot' : '',
+      description.snapshot === null && vagrantfileOf(description) === undefined ? 'no snapshot' : '',
     ]
       .filter((note) => note !== '')
       .join('; '),

@@ -8,6 +8,9 @@ import { prepareHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import { checkOwn } from '../load/check-own.ts';
 import { withProgress } from '../terminal/progress.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { Progress } from '../../util/progress.ts';
+import type { StartedLab } from '../labs/project.ts';
 
 const howInWords = {
   attached: 'already started; the health check took',
@@ -19,6 +22,7 @@ export const examples: Examples = [
   ['lab up heartbeat-sarge', 'two servers and two clients'],
   ['lab up heartbeat-sarge --set deadtime=6', 'with a shorter deadtime'],
   ['lab up ./my-cluster', 'the twin of your own cluster, see docs/own-clusters.md'],
+  ['lab up ./Vagrantfile', 'your own Vagrant project, see docs/own-vagrant.md'],
   ['lab up ./my-stack.ts', 'your own stack, see docs/own-scenarios.md'],
   ['lab up heartbeat-sarge --name second', 'a second cluster next to the first one'],
 ];
@@ -37,33 +41,52 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         await checkOwn(context, { ...options, stack }, []);
         return;
       }
-      const { spec, provider } = await labRequest(context, options, { ...options, stack });
-      const { lab, how, seconds, health } = await withProgress(context, options, async (progress) => {
-        if (options.quiet !== true) printNote(context, `provider: ${spec.provider.name} (${provider.why})`);
-        await prepareHost(context, spec, progress);
-        try {
-          return await up(spec, progress, context.signal, { fresh: options.fresh === true });
-        } catch (error) {
-          if (error instanceof InfrastructureError && (await hasRunningMachines(spec)))
-            progress.note(keptClusterHelp(spec, failedStartState));
-          throw error;
-        }
+      const { spec, provider } = await labRequest(context, options, {
+        ...options,
+        stack,
+        takesProject: true,
       });
-      const nodes = lab.topology.nodes.map((node) => node.name);
-      lab.close();
+      const started = await withProgress(context, options, (progress) => {
+        if (options.quiet !== true) printNote(context, `provider: ${spec.provider.name} (${provider.why})`);
+        return start(context, spec, { progress, fresh: options.fresh === true });
+      });
+      const { nodes, accelerator, how, seconds, health, proposal } = started;
       const data = {
         name: spec.name,
         stack: spec.stack.name,
         edition: 'current',
         settings: spec.settings,
         provider: { name: spec.provider.name, why: provider.why },
-        accelerator: lab.accelerator,
+        accelerator,
         how,
         seconds,
         nodes,
         health,
+        proposal,
       };
       const headline = `${spec.name} is running: ${nodes.join(', ')} (${howInWords[how]} ${seconds.toFixed(1)} s)`;
-      printResult(context, options, data, [headline, ...healthLines(health)].join('\n'));
+      const lines = [headline, ...healthLines(health)];
+      if (proposal !== undefined) lines.push(`Scenarios need targets; ${proposal}`);
+      printResult(context, options, data, lines.join('\n'));
     });
+}
+
+async function start(
+  context: CliContext,
+  spec: LabSpec,
+  { progress, fresh }: { progress: Progress; fresh: boolean },
+): Promise<StartedLab> {
+  const { project } = spec.stack;
+  if (project !== undefined)
+    return await (await import('../labs/project.ts')).upProject(context, spec, project, { progress, fresh });
+  await prepareHost(context, spec, progress);
+  try {
+    const { lab, ...outcome } = await up(spec, progress, context.signal, { fresh });
+    lab.close();
+    return { ...outcome, nodes: lab.topology.nodes.map(({ name }) => name), accelerator: lab.accelerator };
+  } catch (error) {
+    if (error instanceof InfrastructureError && (await hasRunningMachines(spec)))
+      progress.note(keptClusterHelp(spec, failedStartState));
+    throw error;
+  }
 }

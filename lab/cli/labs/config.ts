@@ -22,6 +22,7 @@ import { Acceptance } from '../../own-cluster/audit/accept.ts';
 import type { ProviderChoice } from '../../machines/host/candidates.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { MaxStall } from '../../util/input/strict-schema.ts';
+import { ProjectOptions } from '../../stack/vagrant-project.ts';
 
 export const configFile = 'lab.yaml';
 
@@ -45,6 +46,7 @@ const Config = z.strictObject({
     .describe(
       'Findings of lab audit that do not count, each with id and reason, and optionally file and line',
     ),
+  ...ProjectOptions.shape,
   virtualTime: VirtualHardware.optional().describe('Hardware of machines in virtual time'),
 });
 

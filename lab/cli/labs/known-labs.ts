@@ -8,6 +8,7 @@ import {
   readUnfinishedJson,
   labsHome,
   type KnownLab,
+  type LabDescription,
 } from '../../run/cluster/lab-folder.ts';
 import type { ProviderName } from '../../provider.ts';
 import { runsOnQemu } from '../../providers/qemu/process.ts';
@@ -16,6 +17,7 @@ import { replaceFile } from '../../util/files/files.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
 import type { CliContext } from '../program.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
+import { isVagrantfile } from '../../stack/vagrant-project.ts';
 
 /** Returns the labs in `home`, a `.lab` folder, sorted by name and with their state. */
 export async function listLabs(home: string): Promise<KnownLab[]> {
@@ -50,11 +52,19 @@ export function unfinishedNote(name: string): string {
   return `lab ${name} is unfinished, and its machines may be running; if its start has failed or was interrupted, repeat it, or run 'lab down ${name}'`;
 }
 
+/** Returns the user's Vagrantfile, if the lab is a project of theirs. */
+export function vagrantfileOf({ ownStack }: Pick<LabDescription, 'ownStack'>): string | undefined {
+  return ownStack !== undefined && isVagrantfile(ownStack.file) ? ownStack.file : undefined;
+}
+
 /** Returns true if any machine of the lab is running. @throws LabError if the hypervisor reports an error */
 export async function isRunning(
   home: string,
-  lab: { name: string; provider: ProviderName },
+  lab: Pick<LabDescription, 'name' | 'provider' | 'ownStack'>,
 ): Promise<boolean> {
+  const file = vagrantfileOf(lab);
+  if (file !== undefined)
+    return await (await import('../../own-vagrant/machines/life-cycle.ts')).isProjectRunning({ file });
   if (lab.provider === 'qemu') return await runsOnQemu(home, lab.name);
   const { runsOnVagrant } = await import('../../providers/vagrant.ts');
   const hypervisor =

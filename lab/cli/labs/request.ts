@@ -38,6 +38,8 @@ import { stackNamed } from '../registry/stacks.ts';
 import { openProvider } from '../registry/providers.ts';
 import { stackAt, stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
+import type { VagrantProject } from '../../stack/vagrant-project.ts';
+import type { Provider } from '../../provider.ts';
 
 /** Options that choose the stack and its settings. */
 export interface ClusterOptions extends ApplicationOptions {
@@ -93,11 +95,12 @@ export async function planRequest(context: CliContext, asked: ClusterOptions): P
 /**
  * Returns the lab that `lab up` or `lab scenario` should use. A running lab keeps its settings unless the
  * user gives others. `inherited` lists the settings that it keeps, as arguments for --set.
+ * @throws UsageError for a Vagrant project, unless the command `takesProject`. Its Vagrantfile has not run then.
  */
 export async function labRequest(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
-  asked: ClusterOptions,
+  asked: ClusterOptions & { takesProject?: boolean },
 ): Promise<RequestedLab & Given & { inherited: string[] }> {
   const config = await readConfig(context.cwd);
   ensureFilesTrusted(join(context.cwd, configFile), config.settings);
@@ -106,9 +109,15 @@ export async function labRequest(
   const labs = await listLabs(home);
   const namedStack = await chosenStack(context, asked, config);
   const { chosen, name } = await stackAndName(namedStack, options.name, labs, context);
+  const { project } = chosen.stack;
+  if (project !== undefined)
+    ensureProjectIsUsable(
+      project,
+      asked,
+      labs.find((lab) => lab.description.name === name),
+    );
   const resolved = resolveRequest(chosen, asked, config);
-  const choice = await chooseProvider(context, name, askedProvider(options, context.env, config));
-  const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
+  const { provider, choice } = await providerFor(context, options, config, { name, project });
   const existing = labs.find((lab) => lab.state === 'running' && lab.description.name === name);
   const keepsSettings =
     existing !== undefined &&
@@ -125,6 +134,42 @@ export async function labRequest(
       value === resolved.settings[name] ? [] : `${name}=${value}`,
     ),
   };
+}
+
+/** @param existing the lab that has the name which the project would get */
+function ensureProjectIsUsable(
+  { file }: VagrantProject,
+  { takesProject = false },
+  existing: KnownLab | undefined,
+): void {
+  if (!takesProject)
+    throw new UsageError(
+      `this command builds clusters of its own, so it does not run ${file}`,
+      'for a Vagrant project, use lab up, lab scenario and lab nightly; see docs/own-vagrant.md',
+    );
+  if (existing === undefined || existing.description.ownStack?.file === file) return;
+  const { name, stack } = existing.description;
+  throw new UsageError(`there is a lab ${name} already, for ${stack}`, 'choose another name with --name');
+}
+
+async function providerFor(
+  context: CliContext,
+  options: GlobalOptions,
+  config: LabConfig,
+  { name, project }: { name: string; project: VagrantProject | undefined },
+): Promise<{ provider: Provider; choice: ProviderChoice }> {
+  const asked = askedProvider(options, context.env, config);
+  if (project !== undefined) {
+    if (options.time === 'virtual')
+      throw new UsageError('a Vagrant project has no virtual time', 'leave out --time');
+    return await (
+      await import('../../own-vagrant/provider.ts')
+    ).providerOfProject(project, asked, context.signal);
+  }
+  const choice = await chooseProvider(context, name, asked);
+  const home = labsHome(context.cwd);
+  const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
+  return { provider, choice };
 }
 
 /** A lab of an older version is provisioned again, so its settings must be those that the stack has today. */
@@ -226,8 +271,13 @@ export async function existingLab(context: CliContext, options: GlobalOptions): 
 export async function specOf(lab: DescribedLab, context: CliContext): Promise<LabSpec> {
   const home = labsHome(context.cwd);
   const { name, settings } = lab.description;
-  const provider = await openProvider(lab.description.provider, { home, boxFor: () => undefined });
-  return { home, name, provider, ...(await stackOfLab(lab, context)), settings };
+  const chosen = await stackOfLab(lab, context);
+  const { project } = chosen.stack;
+  const provider =
+    project === undefined
+      ? await openProvider(lab.description.provider, { home, boxFor: () => undefined })
+      : (await import('../../own-vagrant/provider.ts')).projectProvider(project, lab.description.provider);
+  return { home, name, provider, ...chosen, settings };
 }
 
 /** @throws UsageError if the lab has no such node */
@@ -298,7 +348,8 @@ function givenSettingsOf(
   return {
     ...configured,
     ...Object.fromEntries(recorded),
-    ...assignments(asked.set ?? []),
+    // The record of a project also has the timers that lab has found in it.
+    ...(stack.project && asked.recorded ? {} : assignments(asked.set ?? [])),
     ...clientAndLoadSettings(asked),
   };
 }

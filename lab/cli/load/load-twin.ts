@@ -15,10 +15,18 @@ import { readConfigFile } from '../../util/input/config-file.ts';
 import { configFile, type LabConfig } from '../labs/config.ts';
 import { ensureTrusted } from './trusted-file.ts';
 import { withDefault } from '../../own-cluster/formats/tunable.ts';
+import { NoTwinError } from '../../../provisioners/twin/basics/input.ts';
+import { ownVagrantHint } from '../../own-cluster/input/no-configuration.ts';
 
 /** Returns the twin of the cluster in a folder or an archive. */
 export async function loadTwin(path: string, context: CliContext): Promise<Stack> {
-  return await twinFrom(await openCluster(await collect(path, context.signal), context), path, context.cwd);
+  const opened = await openCluster(await collect(path, context.signal), context);
+  try {
+    return await twinFrom(opened, path, context.cwd);
+  } catch (error) {
+    if (!(error instanceof NoTwinError)) throw error;
+    throw new UsageError(error.message, `${error.hint ?? ''}. Or, ${ownVagrantHint}`);
+  }
 }
 
 /**

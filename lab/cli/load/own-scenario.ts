@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { nearest } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { capabilities } from '../../provider.ts';
-import { scenarioFiles, type Scenario } from '../../scenario.ts';
+import { scenarioFiles, type Scenario, whyUnsuited } from '../../scenario.ts';
 import { checkedExport, isPath, ownExports, type OwnExports } from './own-file.ts';
 import { oneOf, strictShape } from '../../util/input/strict-schema.ts';
 import { stacks } from '../registry/stacks.ts';
@@ -26,6 +26,7 @@ const OwnScenario = strictShape({
   needs: z.array(oneOf(capabilities)),
   unsuited: functionSchema('it returns why the scenario does not apply to a cluster').optional(),
   run: functionSchema('it performs the steps of the scenario'),
+  onProject: z.looseObject({}).optional(),
   checks: z
     .array(z.looseObject({ name: nonEmptyText, judge: functionSchema('it returns a verdict') }))
     .min(1, 'without a check every run is unknown'),
@@ -93,14 +94,19 @@ export function ensureSuited(scenario: Scenario, { stack, settings }: Cluster): 
   const noLoad = whyNoLoad(stack, settings);
   if (noLoad !== undefined)
     throw new UsageError(`--load does not apply to ${stack.name}: ${noLoad}`, 'use --client instead');
-  const reason = scenario.unsuited?.({ stack, settings });
+  const reason = whyUnsuited(scenario, { stack, settings });
   if (reason === undefined) return;
+  const message = `${scenario.name} does not apply to ${stack.name}: ${reason}`;
+  if (stack.project !== undefined) {
+    const names = scenarios.flatMap(({ name, onProject }) => (onProject === undefined ? [] : name));
+    throw new UsageError(message, `use steps in YAML, or one of these: ${names.join(', ')}`);
+  }
   const suited = stacks.filter((other) => {
     const defaults = resolveSettings(other, {});
     return scenario.unsuited?.({ stack: other, settings: defaults }) === undefined;
   });
   throw new UsageError(
-    `${scenario.name} does not apply to ${stack.name}: ${reason}`,
+    message,
     suited.length === 0
       ? 'it applies to none of the stacks'
       : `use it with --stack ${suited.map((each) => each.name).join(' or --stack ')}`,

@@ -15,6 +15,7 @@ import { checkedExport, isPath, ownExports, invalidFile, type OwnExports } from 
 import { placeOf } from './own-module.ts';
 import { ensureTrusted } from './trusted-file.ts';
 import type { CliContext } from '../program.ts';
+import { isVagrantfile } from '../../stack/vagrant-project.ts';
 
 /** A stack and, if a user wrote it, where it comes from. */
 export interface ChosenStack {
@@ -32,6 +33,7 @@ const StackShape = strictShape({
   name: z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/, 'up to 31 lower-case letters, digits and hyphens'),
   title: nonEmptyText,
   period: z.looseObject({}).optional(),
+  project: z.never('only lab sets this, for a Vagrantfile').optional(),
   settings: z.array(
     strictShape({
       name: nonEmptyText,
@@ -80,7 +82,7 @@ const StackShape = strictShape({
 
 /**
  * Looks up or loads a stack.
- * @param text the name of a built-in stack, the path of a stack file, or the path of a folder or archive with
+ * @param text the name of a built-in stack, the path of a stack file or a Vagrantfile, or the path of a folder or archive with
  *   a cluster's files
  * @param namedIn the configuration file that contains `text`; undefined if `text` comes from the command line
  */
@@ -93,12 +95,13 @@ export async function stackFrom(text: string, context: CliContext, namedIn?: str
     ensureTrusted(resolve(cwd, namedIn), text, `if you trust it, name it on the command line: ${text}`);
   const file = resolve(cwd, text);
   const stack = await stackAt(file, context);
-  return { stack, ownStack: { file, plan: planHash(stack) } };
+  return { stack, ownStack: { file, plan: stack.project === undefined ? planHash(stack) : '' } };
 }
 
-/** The stack that a module exports, or the twin of the cluster in any other file or folder. */
+/** The stack that a module exports, the project of a Vagrantfile, or the twin of the cluster in any other file or folder. */
 export async function stackAt(path: string, context: CliContext): Promise<Stack> {
   if (/\.[cm]?[jt]sx?$/.test(path)) return await loadStack(path);
+  if (isVagrantfile(path)) return await (await import('./load-project.ts')).loadProject(path, context.cwd);
   return await (await import('./load-twin.ts')).loadTwin(path, context);
 }
 

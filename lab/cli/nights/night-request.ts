@@ -22,6 +22,7 @@ import { stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
 import type { Night } from '../../results/nights/night.ts';
 import { defaultStackOf, stackOfVariant, stacksLine } from './default-stack.ts';
+import type { VagrantProject } from '../../stack/vagrant-project.ts';
 
 /** The settings of a night, merged from the command line, the environment and nightly.yaml. */
 export interface NightRequest extends Omit<NewNight, 'mayRunInVirtualTime'> {
@@ -69,19 +70,21 @@ function listOf(text: string | undefined, flag: string): string[] | undefined {
 }
 
 /**
- * Opens the provider named by `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, or else the best provider
+ * Opens the provider named by `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, or else that of the night's Vagrant project, or the best one
  * on this host. `time` is undefined if it is not known whether the machines will run in virtual time.
  */
 export async function nightProvider(
   context: CliContext,
   options: GlobalOptions,
   fromNightlyYaml: string | undefined,
+  project?: VagrantProject,
 ): Promise<{ provider: Provider; choice: ProviderChoice; time: LabTime | undefined }> {
   const labConfig = await readConfig(context.cwd);
   const choice =
     askedProvider(options, context.env, {}) ??
     (fromNightlyYaml === undefined ? undefined : { name: fromNightlyYaml, why: `from ${nightlyFile}` }) ??
     askedProvider(options, context.env, labConfig) ??
+    (project && (await providerOfProject(project, context))) ??
     bestProvider(await vagrantCandidates(context.env));
   // Choose virtual or real time once, so that the night's new and existing clusters all use the same kind of
   // time.
@@ -96,6 +99,11 @@ export async function nightProvider(
     ...providerSettings(labConfig),
   });
   return { provider, choice, time };
+}
+
+async function providerOfProject(project: VagrantProject, { signal }: CliContext): Promise<ProviderChoice> {
+  return (await (await import('../../own-vagrant/provider.ts')).providerOfProject(project, undefined, signal))
+    .choice;
 }
 
 /**

@@ -37,6 +37,7 @@ import { replicationCut } from '../../../scenarios/replication-cut.ts';
 import { resyncUnderLoad } from '../../../scenarios/resync-under-load.ts';
 import { rollingReboot } from '../../../scenarios/rolling-reboot.ts';
 import { sbdDiskLoss } from '../../../scenarios/sbd-disk-loss.ts';
+import { secondFailure } from '../../../scenarios/second-failure.ts';
 import { serviceCableCut } from '../../../scenarios/service-cable-cut.ts';
 import { shortPause } from '../../../scenarios/short-pause.ts';
 import { slowDiskScenario } from '../../../scenarios/slow-disk.ts';
@@ -96,6 +97,7 @@ export const scenarios: readonly Scenario[] = [
   largeFramesScenario,
   maintenance,
   rollingReboot,
+  secondFailure,
 ];
 
 /** @throws UsageError for an unknown name, suggesting similar names */

@@ -157,10 +157,18 @@ export async function labOf(
   { stack, edition, settings }: Pick<RunSummary, 'edition' | 'settings'> & { stack: string | undefined },
 ): Promise<RequestedLab> {
   const set = Object.entries(settings).map(([name, value]) => `${name}=${String(value)}`);
-  return await labRequest(context, options, { stack, edition, set, recorded: withImplied(settings) });
+  return await labRequest(context, options, {
+    stack,
+    edition,
+    set,
+    recorded: withImplied(settings),
+    takesProject: true,
+  });
 }
 
-type RepeatFlags = { out: string } & Partial<Record<'name' | 'stack' | 'maxStall', string | undefined>>;
+type RepeatFlags = { out: string } & Partial<
+  Record<'name' | 'stack' | 'maxStall' | 'project', string | undefined>
+>;
 
 /**
  * Returns the command that repeats the failed runs. It names the user's own scenarios and stack, which
@@ -168,7 +176,7 @@ type RepeatFlags = { out: string } & Partial<Record<'name' | 'stack' | 'maxStall
  */
 export function repeatCommand(
   names: readonly string[],
-  { out, name, stack, maxStall }: RepeatFlags,
+  { out, name, maxStall, project, stack = project }: RepeatFlags,
   env: NodeJS.ProcessEnv = {},
 ): string {
   const flags = {
@@ -183,5 +191,7 @@ export function repeatCommand(
     ...(names.some(isPath) ? names : []),
     ...Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value])),
   ];
-  return ['lab scenario', ...words.map(shellQuote), '--failed --keep-failed'].join(' ');
+  // The machines of a Vagrant project are always put back.
+  const keep = project === undefined ? ['--keep-failed'] : [];
+  return ['lab scenario', ...words.map(shellQuote), '--failed', ...keep].join(' ');
 }

@@ -14,6 +14,9 @@ import { latestLink } from '../../store/latest-link.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { defaultOut } from '../options.ts';
 import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
+import type { FinishedRun } from '../../run/record/save-record.ts';
+import { eachServerSection } from '../../../reports/runs/each-server.ts';
+import { terminalText } from '../../../reports/document/terminal.ts';
 
 /**
  * The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. Runs that are `missing` count as
@@ -47,6 +50,19 @@ export async function reportRun(
   }
   printRun(context, options, record, scripts);
   await printPaths(context, options, page);
+}
+
+/** Prints one table for the runs that broke each server in turn, and writes their pages. */
+export async function reportEachServer(
+  context: CliContext,
+  options: GlobalOptions,
+  runs: readonly FinishedRun[],
+): Promise<void> {
+  for (const { record, directory } of runs) await tryWritePage(context, record, directory);
+  if (options.json === true) return;
+  print(context, '');
+  const table = eachServerSection(runs.map(({ record }) => record));
+  printColoured(context, terminalText(table, layoutOf(context, options)));
 }
 
 /** Writes the HTML report of a run, and returns its path. If that fails, prints a note instead. */

@@ -5,7 +5,7 @@ import { down } from '../../run/cluster/life-cycle.ts';
 import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
 import { whyUnsupported } from '../../stack/provider-support.ts';
-import { HostError } from '../../util/errors.ts';
+import { HostError, UsageError } from '../../util/errors.ts';
 import { runRepeats, repeatTasks, type RepeatTask } from '../../campaigns/repeats.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import {
@@ -17,7 +17,7 @@ import {
 import { isRunning, prepareHost } from '../labs/ready-host.ts';
 import { printNote } from '../output.ts';
 import type { Batch } from '../results/failed-runs.ts';
-import { reportRun } from '../results/print-run.ts';
+import { reportRun, reportEachServer } from '../results/print-run.ts';
 import type { DrawnProgress } from '../terminal/progress.ts';
 import { jobsOf, withRunner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
@@ -50,14 +50,24 @@ export async function runBatch(
   const note = printNote.bind(undefined, context);
   let stopsAfterwards = false;
   const tasks = repeatTasks(spec.name, runs);
-  const finished = new Map<RepeatTask, RunRecord>();
+  const finished = new Map<RepeatTask, RunRecord[]>();
   const failed: RunRecord[] = [];
   try {
     if (options.quiet !== true) note(`provider: ${spec.provider.name} (${provider.why})`);
     const whyNoCapture = options.pcap && whyUnsupported(spec.provider, ['fabric']);
-    if (whyNoCapture) throw new HostError(whyNoCapture, 'omit --pcap, or use --provider qemu');
+    if (whyNoCapture)
+      throw new HostError(
+        whyNoCapture,
+        spec.stack.project ? 'omit --pcap' : 'omit --pcap, or use --provider qemu',
+      );
+    const isProject = spec.stack.project !== undefined;
+    if (isProject && options.keepFailed === true)
+      throw new UsageError(
+        '--keep-failed does not apply to a Vagrant project, whose machines lab always puts back',
+        "to look at a broken cluster, use 'lab inject'",
+      );
     await prepareHost(context, spec, progress);
-    stopsAfterwards = !options.keep && !(await isRunning(spec));
+    stopsAfterwards = !isProject && !options.keep && !(await isRunning(spec));
     const isTemporary = stopsAfterwards && options.keepFailed !== true;
     const jobs = await jobsOf(context, options, spec, tasks.length);
     const view = progressOfRuns(context, options, { runs: tasks.length, jobs }, progress);
@@ -69,7 +79,7 @@ export async function runBatch(
           earlierByScenario.get(scenario) ?? earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
         earlierByScenario.set(scenario, reading);
         const earlier = await reading;
-        const { record, directory } = await view.step(`scenario ${title}`, (inner) =>
+        const { record, directory, each } = await view.step(`scenario ${title}`, (inner) =>
           runner.run({ ...spec, isTemporary }, scenario, {
             outDirectory,
             capture: options.pcap === true,
@@ -80,9 +90,10 @@ export async function runBatch(
             signal: context.signal,
           }),
         );
-        finished.set(task, record);
+        finished.set(task, each?.map((run) => run.record) ?? [record]);
         earlier.push(record);
         await view.aside(() => reportRun(context, options, record, directory, spec.stack.scripts?.()));
+        if (each !== undefined) await view.aside(() => reportEachServer(context, options, each));
         context.signal.throwIfAborted();
         if (options.keepFailed !== true) return 'continue';
         const isLeftFromStart = !cameUp(record) && (await hasRunningMachines(spec));

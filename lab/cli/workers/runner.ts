@@ -10,6 +10,8 @@ import { down } from '../../run/cluster/life-cycle.ts';
 import { prepareHost } from '../labs/ready-host.ts';
 import { writePage } from '../results/print-run.ts';
 import type { DrawnProgress } from '../terminal/progress.ts';
+import type { ProjectRunner } from '../labs/project.ts';
+import { silent } from '../../util/progress.ts';
 
 interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
   /** Gives each run a process and a copy of the cluster, so that runs can execute in parallel. */
@@ -20,7 +22,7 @@ interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
 
 /**
  * Calls `work` with a runner. Afterwards, even after an error, the machines and files of the workers are
- * removed.
+ * removed, and the machines of a user's Vagrant project are put back as they were.
  */
 export async function withRunner<T>(
   context: CliContext,
@@ -28,6 +30,7 @@ export async function withRunner<T>(
   work: (runner: Runner) => Promise<T>,
 ): Promise<T> {
   let pool: Pool | undefined;
+  let projects: Promise<ProjectRunner> | undefined;
   try {
     if (inWorkers) {
       const { openPool } = await import('../../campaigns/workers/pool.ts');
@@ -36,6 +39,11 @@ export async function withRunner<T>(
     return await work({
       ready: (spec, progress) => prepareHost(context, spec, progress),
       run: async (spec, scenario, options) => {
+        const { project } = spec.stack;
+        if (project !== undefined) {
+          projects ??= import('../labs/project.ts').then(({ projectRunner }) => projectRunner(context));
+          return await (await projects).run(project, spec, scenario, options);
+        }
         // The runs of one command may have different settings, and so different findings.
         await spec.stack.audit?.(spec.settings);
         return await (pool?.run ?? runOnce)(spec, scenario, options);
@@ -45,8 +53,10 @@ export async function withRunner<T>(
         pool?.forget(spec) ?? progress.step('remove the lab', () => down(spec, { purge: true })),
     });
   } finally {
-    view?.end();
-    await pool?.close();
+    await using cleanup = new AsyncDisposableStack();
+    cleanup.defer(() => pool?.close());
+    cleanup.defer(() => view?.end());
+    await (await projects)?.close(view ?? silent);
   }
 }
 

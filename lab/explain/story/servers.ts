@@ -53,7 +53,8 @@ const faultLifted: Describer = ({ node, subject, effects, shows, atMs, text }, r
 };
 
 const operatorCommand: Describer = ({ node, title = '', command = '' }, { measurement }) => {
-  if (measurement !== undefined) return { text: `lab runs “${command}”`, category: 'trigger' };
+  // The command of lab measure runs on this host.
+  if (measurement?.command) return { text: `lab runs “${command}”`, category: 'trigger' };
   const text = `# ${withoutSecrets(command).replace(/\s+/g, ' ')}`;
   return {
     text: title,

@@ -5,7 +5,7 @@ import { untilOutput, type OutputCheck } from './node-polling.ts';
 import { healScript, injectScript } from './reversible-command.ts';
 
 /** A fault that shell commands inject and heal inside the node. */
-export interface GuestFault extends Pick<Fault, 'name' | 'title' | 'effects'> {
+export interface GuestFault extends Pick<Fault, 'name' | 'title' | 'effects' | 'programs'> {
   /**
    * Used in the names of the fault's files on the node, so that two faults of the same kind can be active at
    * once.
@@ -49,6 +49,7 @@ export function guestFault(
     name,
     title,
     effects = {},
+    programs = [],
     id,
     mustRun,
     prepare,
@@ -80,6 +81,7 @@ export function guestFault(
     title,
     effects,
     needs: [],
+    programs,
     ttlMs,
     healsInside: true, // Healing runs commands on the node, so a node that is off must be booted first.
 

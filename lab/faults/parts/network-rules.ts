@@ -20,7 +20,7 @@ const idleAfterShare = 0.1;
  * @param verb used in the proof, e.g. `dropped` in "the fabric dropped 3 frames"
  */
 export function rulesFault(
-  what: Pick<Fault, 'name' | 'title' | 'effects'>,
+  what: Pick<Fault, 'name' | 'title' | 'effects' | 'programs'>,
   requests: (context: FaultContext) => RuleRequest[],
   verb: string,
   { ttlMs = defaultTtlMs, provenWithinMs = 30_000 }: FaultTimeLimits = {},
@@ -29,6 +29,7 @@ export function rulesFault(
   return {
     ...what,
     needs: ['network-rules'],
+    programs: ['perl', 'nft', ...(what.programs ?? [])],
     ttlMs,
 
     inject: async (context) => {

@@ -3,6 +3,7 @@ import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { waitFor } from '../../util/time/wait.ts';
 import { guestNicName } from '../../machines/topology.ts';
 import { labClock } from '../../util/time/lab-clock.ts';
+import { InfrastructureError, ignoring } from '../../util/errors.ts';
 
 /** A command that is repeated on a node until its output is accepted. */
 export interface OutputCheck {
@@ -101,4 +102,21 @@ export function silenceOf(
   const observer = network.observer === 'fabric' ? 'the fabric' : 'the other guests';
   const sentence = `${observer} saw no frame from ${sender} for ${(silentMs / 1000).toFixed(1)} s`;
   return { done: true, value: { lastMs, sentence } };
+}
+
+/** A machine that runs answers within this time, even on a busy host. */
+const answerMs = 8000;
+
+/** For a machine whose console and frames lab cannot see. Returns a sentence. @throws TimeoutError */
+export async function untilNoAnswer({ lab, node, signal }: FaultContext, timeoutMs: number): Promise<string> {
+  const machine = lab.machine(node);
+  const answers = async (): Promise<boolean> =>
+    (await machine.exec(':', { timeoutMs: answerMs, signal }).catch(ignoring(InfrastructureError))) !== null;
+  await waitFor(
+    `${node} to stop answering`,
+    async () => ((await answers()) ? { done: false, state: 'it answers' } : { done: true, value: true }),
+    { timeoutMs, everyMs: 200, signal },
+  );
+  machine.disconnect();
+  return `${node} no longer answers over SSH`;
 }

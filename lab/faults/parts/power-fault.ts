@@ -1,7 +1,7 @@
 import { bootTimeoutMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
 import { labClock } from '../../util/time/lab-clock.ts';
 import { waitFor } from '../../util/time/wait.ts';
-import { defaultSilenceMs, untilOutput } from './node-polling.ts';
+import { defaultSilenceMs, untilOutput, untilNoAnswer } from './node-polling.ts';
 import { untilDown } from './until-down.ts';
 
 /** A fault that takes a node down. It is healed once the node is powered on and has booted. */
@@ -36,6 +36,7 @@ export function powerFault(
 
     proven: async (context) => {
       const seen = await evidence(context, provenWithinMs);
+      if (context.lab.network.observer === 'none') return { proof: [seen] };
       const injectedMs = injectedAtMs.get(context.node) ?? Infinity;
       const { lastMs, sentence } = await untilDown(context, {
         injectedMs,
@@ -101,10 +102,12 @@ export async function untilPowerState(
  * evidence.
  */
 export async function untilKernelStops(
-  { lab, node, consoleFromByte, signal }: FaultContext,
+  context: FaultContext,
   words: 'System halted' | 'Restarting system',
   timeoutMs: number,
 ): Promise<string> {
+  const { lab, node, consoleFromByte, signal } = context;
+  if (lab.network.observer === 'none') return await untilNoAnswer(context, timeoutMs);
   await waitFor(
     `the kernel of ${node} to stop`,
     async () => {

@@ -8,8 +8,11 @@ import type { NetworkEvent, NetworkEventFilter } from './network-event.ts';
  * the record of a run names the method. Times are in milliseconds on the lab's clock (see labClock).
  */
 export interface LabNetwork {
-  /** Where rules and captures run: in the fabric, or in the guests. */
-  readonly observer: 'fabric' | 'guests';
+  /**
+   * Where rules and captures run: in the fabric, or in the guests. A user's own machines have rules, but
+   * neither captures nor a console: `none`.
+   */
+  readonly observer: 'fabric' | 'guests' | 'none';
   /** Rules that are in force now, each with the number of frames that it has matched (`hits`). */
   rules(): Promise<ActiveRule[]>;
   /** Applies a rule at once and returns its id. It ends after ttlMs, even if this process has died. */

@@ -3,8 +3,12 @@ import { UsageError } from '../../util/errors.ts';
 import { listed } from '../../util/text/counted.ts';
 import { measureCommands, type Sighting } from '../other-software.ts';
 import type { Source } from '../source.ts';
+import { isVagrantfile } from '../../stack/vagrant-project.ts';
 
 export const collectHint = "'lab collect <host>...' copies the files from the servers";
+
+export const ownVagrantHint =
+  "if Vagrant or a playbook can build the cluster, 'lab up ./Vagrantfile' tests its real software; see docs/own-vagrant.md";
 
 interface Found {
   sources: readonly Source[];
@@ -25,15 +29,15 @@ export function noConfiguration(
   ];
   const found = `found: ${files.length === 0 ? 'nothing; it is empty' : listed(files, 8)}`;
   const hasNotes = others.some(({ content }) => content.startsWith('notes'));
+  const canBeBuilt = others.some(({ file }) => isVagrantfile(file));
+  const hint = canBeBuilt ? ownVagrantHint : collectHint;
   const software = mainSoftwareOf(sightings);
   if (software.length === 0)
     return new UsageError(
       `${path} contains no cluster configuration\n` +
         'missing: ha.cf and haresources, or corosync.conf and the configuration of Pacemaker, or keepalived.conf, or the DRBD configuration\n' +
         found,
-      hasNotes
-        ? `copy each quoted file, or the commands, into a file of its own; or ${collectHint}`
-        : collectHint,
+      hasNotes ? `copy each quoted file, or the commands, into a file of its own; or ${hint}` : hint,
     );
   const names = new Intl.ListFormat('en-GB').format(software.map(({ name }) => name));
   const commands = measureCommands(software.map(({ protocol }) => protocol));
@@ -41,7 +45,7 @@ export function noConfiguration(
     `the files in ${path} are for ${names}, which lab can neither audit nor build a twin of\n` +
       'it reads only the files of Pacemaker, heartbeat, keepalived and DRBD\n' +
       found,
-    `to test the running cluster, cause a failover during: ${commands.join(', or ')}; see docs/real-cluster.md`,
+    `to test the running cluster, cause a failover during: ${commands.join(', or ')}; see docs/real-cluster.md. Or, ${ownVagrantHint}`,
   );
 }
 

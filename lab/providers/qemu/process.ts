@@ -8,6 +8,7 @@ import { qemuProgram } from '../../machines/host/qemu-versions.ts';
 import { runningFabric } from '../../machines/fabric/identity.ts';
 import { machineSockets, runtimeDirectory, type MachineSockets } from './paths.ts';
 import { processStat } from '../../util/programs/process-stat.ts';
+import { findProcesses } from '../../util/programs/find-processes.ts';
 
 /** Starts QEMU in the background. @throws InfrastructureError with its output when it does not start */
 export async function startQemu(
@@ -62,17 +63,11 @@ export async function killNow(pid: number): Promise<void> {
 }
 
 /** Returns every QEMU process of this user with the mark on its command line, even if it has no pid file. */
-export async function strayProcesses(mark: string): Promise<number[]> {
-  if (process.platform !== 'linux') return [];
-  const found: number[] = [];
-  for (const entry of await readdir('/proc')) {
-    const pid = Number(entry);
-    if (!Number.isInteger(pid)) continue;
-    const commandLine = await readFile(`/proc/${entry}/cmdline`, 'utf8').catch(() => '');
-    const program = commandLine.split('\0')[0]?.split('/').at(-1) ?? '';
-    if (/^qemu-(?:system|kvm)/.test(program) && containsPath(commandLine, mark)) found.push(pid);
-  }
-  return found;
+export function strayProcesses(mark: string): Promise<number[]> {
+  return findProcesses((words) => {
+    const program = words[0]?.split('/').at(-1) ?? '';
+    return /^qemu-(?:system|kvm)/.test(program) && words.some((word) => containsPath(word, mark));
+  });
 }
 
 /** Ends the machine of a pid file, if it is running, and removes its pid file and monitor sockets. */

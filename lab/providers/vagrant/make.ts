@@ -11,7 +11,7 @@ import type { Node } from '../../machines/topology.ts';
 import { vagrant, vagrantVersion } from './command.ts';
 import { guestSetupCommand, macsCommand, parseMacs } from './guest-setup.ts';
 import type { Hypervisor } from './hypervisor.ts';
-import { nativePath, parseSshConfig, type VagrantAccess } from './ssh-config.ts';
+import { nativePath, parseSshConfig, type VagrantAccess, sshConfigIn } from './ssh-config.ts';
 import { writeState, type VagrantState } from './state.ts';
 import { destroyMachines, existingMachines } from './unmake.ts';
 import { replaceFile } from '../../util/files/files.ts';
@@ -84,11 +84,7 @@ async function allowRootLogin(context: MakeContext): Promise<void> {
     timeoutMs: 120_000,
     env,
   });
-  const text = messages
-    .filter(({ type }) => type === 'ssh-config')
-    .map(({ data }) => data.join(','))
-    .join('\n');
-  const accesses = parseSshConfig(text);
+  const accesses = parseSshConfig(sshConfigIn(messages));
   const key = generateKeyPair(`lab ${request.name}`);
   const nodes = await together(
     request.topology.nodes.map((node) => async (inner) => {

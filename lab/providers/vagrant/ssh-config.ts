@@ -1,4 +1,5 @@
 import { InfrastructureError } from '../../util/errors.ts';
+import type { VagrantMessage } from './command.ts';
 
 /** The SSH login of Vagrant's own user on a machine. */
 export interface VagrantAccess {
@@ -6,6 +7,16 @@ export interface VagrantAccess {
   port: number;
   user: string;
   identityFile: string;
+  /** The files of further keys that Vagrant would try. */
+  otherKeys: string[];
+}
+
+/** Returns the text in the messages of `vagrant ssh-config`. */
+export function sshConfigIn(messages: readonly VagrantMessage[]): string {
+  return messages
+    .filter(({ type }) => type === 'ssh-config')
+    .map(({ data }) => data.join(','))
+    .join('\n');
 }
 
 /**
@@ -14,8 +25,8 @@ export interface VagrantAccess {
  * @throws InfrastructureError if the entry of a machine is incomplete
  */
 export function parseSshConfig(text: string): Map<string, VagrantAccess> {
-  const machines = new Map<string, Map<string, string>>();
-  let current: Map<string, string> | undefined;
+  const machines = new Map<string, Map<string, string[]>>();
+  let current: Map<string, string[]> | undefined;
   for (const line of text.split(/\r?\n/)) {
     const found = /^\s*(\w+)\s+(\S.*?)\s*$/.exec(line);
     if (found === null) continue;
@@ -24,22 +35,22 @@ export function parseSshConfig(text: string): Map<string, VagrantAccess> {
     if (key === 'Host') {
       current = new Map();
       machines.set(value, current);
-    } else if (current?.has(key) === false) current.set(key, value);
+    } else current?.getOrInsert(key, []).push(value);
   }
   return new Map([...machines].map(([name, options]) => [name, accessOf(name, options)]));
 }
 
-function accessOf(name: string, options: ReadonlyMap<string, string>): VagrantAccess {
-  const host = options.get('HostName');
-  const user = options.get('User');
-  const identityFile = options.get('IdentityFile');
-  const port = Number(options.get('Port') ?? '22');
+function accessOf(name: string, options: ReadonlyMap<string, string[]>): VagrantAccess {
+  const host = options.get('HostName')?.[0];
+  const user = options.get('User')?.[0];
+  const [identityFile, ...otherKeys] = options.get('IdentityFile') ?? [];
+  const port = Number(options.get('Port')?.[0] ?? '22');
   const isPort = Number.isInteger(port) && port >= 1 && port <= 65535;
   if (host === undefined || user === undefined || identityFile === undefined || !isPort)
     throw new InfrastructureError(
       `vagrant ssh-config has no complete entry for ${name}: ${JSON.stringify([...options])}`,
     );
-  return { host, port, user, identityFile };
+  return { host, port, user, identityFile, otherKeys };
 }
 
 /**

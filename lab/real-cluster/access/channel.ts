@@ -20,8 +20,10 @@ export function openChannel(
   words: readonly [string, ...string[]],
   onLine: OnLine,
 ): Channel {
-  return destination === undefined
-    ? startProgram(access, words, onLine)
+  if (destination === undefined) return startProgram(access, words, onLine);
+  const [, user, host] = /^(.+)@(.+)$/.exec(destination) ?? [];
+  return access.becomesUser === true && host !== undefined
+    ? openSsh(access, host, ['sudo', '-n', '-H', '-u', user, ...words].join(' '), onLine)
     : openSsh(access, destination, words.join(' '), onLine);
 }
 

@@ -6,6 +6,8 @@ export interface Access {
   env: NodeJS.ProcessEnv;
   /** The file for `ssh -F`; by default, ssh reads the user's own configuration. */
   sshConfig?: string | undefined;
+  /** True if `user@host` logs in as the configured user, who then becomes that one with sudo. */
+  becomesUser?: boolean;
 }
 
 /** Returns the options of every ssh that lab starts, including one for a jump host. */

@@ -62,6 +62,8 @@ export interface OwnTable {
   onWriterLine: (line: string) => void;
   /** Asks the hosts for their roles at the end. Returns the primaries, if they are separate. @throws LabError */
   askHosts(signal: AbortSignal): Promise<string[]>;
+  /** Returns the address or host name that each primary gives itself now. @throws LabError */
+  primaries(signal: AbortSignal): Promise<string[]>;
   /** Returns its records, one per line, from a primary. @throws LabError */
   read(options: { timeoutMs: number; signal: AbortSignal }): Promise<string>;
   /** Call this if the last read has found every acknowledged commit. */

@@ -64,6 +64,10 @@ export function ownTable(place: TablePlace): OwnTable {
       }),
     );
   };
+  const ask = (signal: AbortSignal): Promise<Answer[]> => {
+    const question = { known: known(), stateSql: queries.state, logins: hosts.map(({ login }) => login) };
+    return askHosts(site.machine, question, { timeoutMs: stateLimitMs, signal });
+  };
   removeAtEnd();
 
   return {
@@ -73,9 +77,8 @@ export function ownTable(place: TablePlace): OwnTable {
     },
     askHosts: async (signal) => {
       removeAtEnd();
-      const question = { known: known(), stateSql: queries.state, logins: hosts.map(({ login }) => login) };
       for (let looks = 1; ; looks++) {
-        const answers = await askHosts(site.machine, question, { timeoutMs: stateLimitMs, signal });
+        const answers = await ask(signal);
         after = hosts.map(({ name }, n) => ({ host: name, server: answers[n]?.server }));
         removeAtEnd();
         const separate = separatePrimariesOf(after);
@@ -83,6 +86,10 @@ export function ownTable(place: TablePlace): OwnTable {
         await pause(lookAgainAfterMs, signal);
       }
     },
+    primaries: async (signal) =>
+      (await ask(signal)).flatMap(({ server }) =>
+        server?.role === 'primary' ? server.address.replace(/:\d+$/, '') : [],
+      ),
     read: async (limits) => {
       const inOrder = readingOrder(hosts, after ?? [], lastServer());
       const answer = await readRows(place, known(), inOrder, limits);

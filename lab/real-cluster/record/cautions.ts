@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import type { Inspection } from '../../results/cluster/inspection.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Measurement, SeenTakeover } from '../../results/measurement.ts';
-import { counted } from '../../util/text/counted.ts';
+import { counted, listed } from '../../util/text/counted.ts';
 import { lockPairOf } from '../clients/lock-pair.ts';
 import { isNfs, isOnNetwork, softOptionOf } from '../clients/mounts.ts';
 import { isWriting, type Client, type WritingClient } from '../clients/client.ts';
@@ -44,6 +44,7 @@ export function cautionsOf(seen: Observations, events: readonly TimelineEvent[])
     ...seen.clients.flatMap(({ table }) => table?.cautions() ?? []),
     ...outputCautions(seen.command, seen.clientOutputFile),
     ...servers.flatMap((server) => serverCautions(server, events)),
+    ...unknownManagerCautions(servers),
     ...unknownServerCautions(servers, events),
     ...inspectionCautions(inspections.healthy),
     ...(log.dropped > 0
@@ -108,8 +109,6 @@ function serverCautions(server: FollowedServer, events: readonly TimelineEvent[]
       `The clock of ${name} was ${offset} this computer's. The times in this report allow for that.`,
     );
   }
-  if (facts.manager === unknownManager && !('drbd-reactor' in facts.versions))
-    cautions.push(`lab found neither Pacemaker, heartbeat nor keepalived running on ${name}.`);
   if (!facts.isRoot)
     cautions.push(`lab was not root on ${name}, so it could not see all of its state; add --sudo.`);
   if (unreadableEntries > 0)
@@ -117,6 +116,15 @@ function serverCautions(server: FollowedServer, events: readonly TimelineEvent[]
       `${counted(unreadableEntries, 'entry', 'entries')} in the journal of ${name} could not be read.`,
     );
   return cautions;
+}
+
+function unknownManagerCautions(servers: readonly FollowedServer[]): string[] {
+  const names = servers
+    .filter(({ facts }) => facts.manager === unknownManager && !('drbd-reactor' in facts.versions))
+    .map(({ facts }) => facts.name);
+  return names.length === 0
+    ? []
+    : [`lab found neither Pacemaker, heartbeat nor keepalived running on ${listed(names, Infinity)}.`];
 }
 
 function inspectionCautions(healthy: Inspection | null): string[] {

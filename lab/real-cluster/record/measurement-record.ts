@@ -21,7 +21,7 @@ import { commonTimers, detectionMsOf, commonManager } from '../servers/server-fa
 import { cautionsOf, holderCautions, notCheckedOf } from './cautions.ts';
 import type { Observations } from './observations.ts';
 import { describeTakeovers, takeoversOf, heldRolesOf, withAcceptingServers } from './takeovers.ts';
-import { measuredPeriod, outagesIn, windowsOf } from './windows.ts';
+import { measuredPeriod, outagesIn, windowsOf, windowsOfScenario } from './windows.ts';
 import { parseLog } from '../../software/syslog.ts';
 
 /**
@@ -54,7 +54,10 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
   const cautions = [...holderCautions(shared, doubtful), ...cautionsOf(seen, events)];
   const measurement = measurementOf(seen, takeovers, cautions);
   const confirmed = confirmedTakeovers({ measurement });
-  const windows = data.length === 0 ? [] : windowsOf(data, measured, confirmed, request.maxStallSeconds);
+  const { maxStallSeconds } = request;
+  const ofScenario = seen.windows && windowsOfScenario(data, measured, seen.windows, maxStallSeconds);
+  const windows =
+    data.length === 0 ? [] : (ofScenario ?? windowsOf(data, measured, confirmed, maxStallSeconds));
   const settings = settingsOf(seen);
   const files = logFilesOf(seen);
   const facts: RunRecord = {

@@ -10,6 +10,7 @@ import { roundedStall } from '../../run/record/build-record.ts';
 import { maxStallBudget } from '../../run/record/window-budget.ts';
 import { longestMeasurementMs } from '../when-to-end.ts';
 import { takeoverSlackMs } from './takeovers.ts';
+import type { ScenarioWindow } from './observations.ts';
 
 /** A report has a column for each window. Further outages share a window with their neighbours. */
 const maxWindows = 6;
@@ -91,6 +92,28 @@ export function windowsOf(
     budget: budgetOf(maxStallSeconds),
     prediction: null,
   }));
+}
+
+/** Returns the windows of a scenario on a Vagrant project. */
+export function windowsOfScenario(
+  data: readonly WriterData[],
+  measured: Period,
+  opened: readonly ScenarioWindow[],
+  maxStallSeconds: number | undefined,
+): Window[] {
+  return opened.map(({ name, title, startMs, without }, n) => {
+    const endMs = opened[n + 1]?.startMs ?? Math.max(startMs, measured.endMs);
+    const writers = data.filter(({ client }) => client !== without);
+    return {
+      name,
+      title,
+      ...measuredStalls(writers, { startMs, endMs }),
+      ...(without !== undefined && { without }),
+      phases: [],
+      budget: budgetOf(maxStallSeconds),
+      prediction: null,
+    };
+  });
 }
 
 function measuredStalls(

@@ -40,13 +40,14 @@ export function serverWatch(
   allFacts: readonly ServerFacts[],
   clients: readonly Client[],
   journal: Journal,
+  inspectedClients = clients,
 ): ServerWatch {
   const servers: FollowedServer[] = [];
   const log = newServerLog();
   const names = allFacts.map(({ name }) => name);
   const watch = watchCluster(journal, names, undefined);
   const service = watchedService(allFacts, clients);
-  const cluster = inspectedCluster(access, allFacts, clients, service);
+  const cluster = inspectedCluster(access, allFacts, inspectedClients, service);
   const readEntry = journalReader(allFacts, service.addresses);
   let healthy: Awaited<ReturnType<typeof inspectHealthy>> | undefined;
   let inspector: OutageInspector | undefined;

@@ -56,7 +56,8 @@ export function stallsOutside(record: RunRecord): OutsideStall[] {
  * sample. Its gap is taken to last until the last window ends, or for as long as other clients kept writing.
  * If that window did not see the write hang, the gap lasts until lab stopped waiting for it.
  */
-export function gapsOfRun({ clients, windows, events, measurement }: RunRecord): Gap[] {
+export function gapsOfRun(record: RunRecord): Gap[] {
+  const { clients, windows, events, measurement } = record;
   const { endMs = 0, without: excludedClient, stalls = [] } = windows.at(-1) ?? {};
   const unmeasuredHangs = events.filter(
     ({ kind, node }) => kind === 'write-hangs' && !stalls.some(({ client, open }) => open && client === node),
@@ -71,12 +72,15 @@ export function gapsOfRun({ clients, windows, events, measurement }: RunRecord):
     const hungUntilMs = unmeasuredHangs.find(({ node }) => node === client)?.atMs;
     const knownUntilMs = hungUntilMs ?? (stoppedEarly ? lastWriteMs : 0);
     const untilMs = client === excludedClient ? endMs : Math.max(endMs, knownUntilMs);
-    return gapsOf(measurement === undefined ? each : untilRecovery(each), fromMs, untilMs).map((gap) => ({
-      ...gap,
-      client,
-      service,
-    }));
+    return gapsOf(measurement === undefined ? each : untilRecovery(each), fromMs, untilMs)
+      .filter(({ open }) => open || client !== cutOffClientOf(record))
+      .map((gap) => ({ ...gap, client, service }));
   });
+}
+
+/** Returns the writer on the far side of a partition in a Vagrant project. It may rightly wait, or get errors. */
+export function cutOffClientOf({ measurement, windows }: RunRecord): string | undefined {
+  return measurement && windows[0]?.without;
 }
 
 /** On a real cluster, an acknowledgement ends a stall only if the client then keeps working. */

@@ -9,6 +9,8 @@ import { readOrEmpty } from '../../util/files/files.ts';
  */
 export const observerVersion = 9;
 
+const framesSeen = { fabric: 'seen by the fabric', guests: 'captured in the guests', none: 'not captured' };
+
 /**
  * Returns a function to call at the end of the run. It returns facts about this host, and how busy it was.
  * `steal` is the share of CPU time that a hypervisor withheld from this host (proc(5), /proc/stat).
@@ -33,7 +35,7 @@ export function hostFacts(lab: Lab): () => Record<string, string> {
       memoryMib: String(Math.round(totalmem() / 1_048_576)),
       node: process.version,
       ...(lab.accelerator === 'virtual' ? { observer: String(observerVersion) } : load),
-      frames: lab.network.observer === 'fabric' ? 'seen by the fabric' : 'captured in the guests',
+      frames: framesSeen[lab.network.observer],
       ...lab.hostFacts,
     };
   };

@@ -6,6 +6,8 @@ import type { Progress } from '../../util/progress.ts';
 export interface FinishedRun {
   record: RunRecord;
   directory: string;
+  /** If each server of a Vagrant project was broken in turn: all those runs, of which this is the worst. */
+  each?: readonly FinishedRun[];
 }
 
 export interface SaveOptions {

@@ -34,7 +34,7 @@ export async function abortRun(
 }
 
 /** @param failedCommand an earlier error, which the later one may only follow from */
-function abortBy(error: unknown, signal: AbortSignal, failedCommand: string | undefined): Abort {
+export function abortBy(error: unknown, signal: AbortSignal, failedCommand: string | undefined): Abort {
   if (signal.aborted || error instanceof InterruptedError)
     return { reason: 'it was interrupted', fatal: { error: new InterruptedError() } };
   if (error instanceof LabError) return { reason: failedCommand ?? error.message };

@@ -3,7 +3,6 @@ import type { FaultDelay } from '../../results/record.ts';
 import type { Stage } from '../../scenario.ts';
 import { pause } from '../../util/time/wait.ts';
 import type { Journal } from '../observe/journal.ts';
-import type { LabSpec } from '../cluster/spec.ts';
 
 /** Identifies a run among its repeats. */
 export interface Repeat {
@@ -20,8 +19,7 @@ export interface Repeat {
  * same instant, so without a delay every run would inject its fault at the same point between two heartbeats.
  * The delay of a run does not depend on the number of runs.
  */
-export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, repeat: Repeat): FaultDelay {
-  const heartbeatIntervalMs = stack.manager(settings).heartbeatIntervalMs;
+export function drawFaultDelay(heartbeatIntervalMs: number, scenario: string, repeat: Repeat): FaultDelay {
   const { share = seededRandom(repeat.seed, scenario, String(repeat.run)), ...numbers } = repeat;
   return { ...numbers, heartbeatIntervalMs, waitMs: Math.floor(share * heartbeatIntervalMs) };
 }

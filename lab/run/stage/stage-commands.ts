@@ -4,6 +4,7 @@ import type { Timeouts } from '../../stack.ts';
 import { waitFor, type PollResult } from '../../util/time/wait.ts';
 import { timeoutAsNotRecovered, type WaitContext } from './cluster-waits.ts';
 import type { StageLog } from './stage-log.ts';
+import type { OperatorCommand } from '../../stack/fault-targets.ts';
 
 /** The part of the scenario's API (`Stage`) that runs commands on the machines. */
 export type StageCommands = Pick<Stage, 'runCommand' | 'see'>;
@@ -11,24 +12,28 @@ export type StageCommands = Pick<Stage, 'runCommand' | 'see'>;
 const commandTimeoutMs = 120_000;
 const pollTimeoutMs = 20_000;
 
+export async function runCommandOn(
+  lab: Lab,
+  { node, title, command, timeoutMs = commandTimeoutMs, before, mayFail = false }: OperatorCommand,
+  log: Pick<StageLog, 'step' | 'note'>,
+  signal: AbortSignal,
+): Promise<void> {
+  if (before !== undefined) await runCommandOn(lab, before, log, signal);
+  await log.step(`${title}: ${command}`, async () => {
+    await lab.machine(node).exec(command, { timeoutMs, signal, allowFailure: mayFail });
+    // Records store an operator's command as `order`.
+    log.note(`${title}: ${command}`, 'order', node, undefined, { title, command });
+  });
+}
+
 export function stageCommands(
   lab: Lab,
   { takeoverMs }: Timeouts,
   log: Pick<StageLog, 'step' | 'note'>,
   { signal, everyMs = 1000 }: WaitContext,
 ): StageCommands {
-  const runCommand: Stage['runCommand'] = async (given) => {
-    const { node, title, command, timeoutMs = commandTimeoutMs, before, mayFail = false } = given;
-    if (before !== undefined) await runCommand(before);
-    await log.step(`${title}: ${command}`, async () => {
-      await lab.machine(node).exec(command, { timeoutMs, signal, allowFailure: mayFail });
-      // Records store an operator's command as `order`.
-      log.note(`${title}: ${command}`, 'order', node, undefined, { title, command });
-    });
-  };
-
   return {
-    runCommand,
+    runCommand: (command) => runCommandOn(lab, command, log, signal),
     /** Polls one or more nodes until a command's output matches `prints`, and returns that output. */
     see: async ({ node, what, command, prints }, { timeoutMs = takeoverMs } = {}) => {
       const nodes = typeof node === 'string' ? [node] : node;

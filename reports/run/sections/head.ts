@@ -15,6 +15,7 @@ import {
   verdictSentence,
   verdictSentences,
 } from '../verdict.ts';
+import { isOfProject } from '../../../lab/results/measurement.ts';
 
 /** The verdict and what happened. The last sentence is added to those of the verdict. */
 function runHead(record: RunRecord, lastSentence: string, content: Content): Content {
@@ -65,9 +66,10 @@ export function pageHead(record: RunRecord): Content {
     styled('message', [strong(name), !isInSummary && ` ${message}`]),
   ]);
   const accelerator = record.accelerator === 'virtual' ? 'in virtual time' : `with ${record.accelerator}`;
+  const kind = isOfProject(record) ? 'a Vagrant project' : `${record.edition} edition`;
   const setup =
-    measurement === undefined
-      ? [record.title, `${record.edition} edition`, `${record.provider} ${accelerator}`]
+    measurement === undefined || isOfProject(record)
+      ? [record.title, kind, `${record.provider} ${accelerator}`]
       : ['a real cluster'];
   return runHead(record, broken === null ? lockWaitSentence(record) : '', [
     list(checks, { look: 'against' }),

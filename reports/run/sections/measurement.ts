@@ -14,6 +14,7 @@ import { code } from '../../document/text.ts';
 import { moment, wallTime } from '../../shared/figures.ts';
 import { measurementCaveats } from '../measurement.ts';
 import { attainedInWords, objectiveInWords } from '../objectives.ts';
+import { isOfProject } from '../../../lab/results/measurement.ts';
 
 const endInWords: Readonly<Record<EndReason, string>> = {
   enter: 'by the operator, with Enter',
@@ -34,18 +35,22 @@ export function measurementSection(record: RunRecord): Content {
   const time = recoveryTimeOf(record);
   const point = recoveryPointOf(record);
   const hasData = targets.some((each) => (each.mount ?? each.table) !== undefined);
+  const ended = cutShortBy === undefined ? endInWords[endedBy] : `early, by ${cutShortBy}`;
   const facts: [string, Text][] = [
     ['Name', name],
     ['Note', note],
     ['Date', wallTime(startedAt)],
-    ['Fault', command === null ? 'caused by hand' : commandInWords(command)],
+    [
+      'Fault',
+      isOfProject(record) ? record.windows.map(({ title }) => title).join('; then ') : faultInWords(command),
+    ],
     ['Recovery time', attainedInWords(time)],
     ['Recovery time objective (RTO)', objectiveInWords(time)],
     ['Recovery point', hasData ? attainedInWords(point) : null],
     ['Recovery point objective (RPO)', hasData ? objectiveInWords(point) : null],
     ['Servers', servers.map(({ destination }) => destination).join(', ') || 'none were followed'],
     ...databasesOf(record).flatMap(databaseFacts),
-    ['Ended', cutShortBy === undefined ? endInWords[endedBy] : `early, by ${cutShortBy}`],
+    ['Ended', isOfProject(record) ? null : ended],
   ];
   const givenFacts = facts.filter(([, value]) => value !== null);
   const content = [table('The measurement', ['What', 'Value'], givenFacts), targetTable(measurement)];
@@ -79,7 +84,8 @@ function storageInWords({ mount, table: name }: Measurement['targets'][number]):
   return name === undefined ? 'lab writes no data' : `the table ${name}`;
 }
 
-function commandInWords(command: FaultCommand): Text {
+function faultInWords(command: FaultCommand | null): Text {
+  if (command === null) return 'caused by hand';
   const { text, startedMs, endedMs, status, output, outputFile, runningPid } = command;
   const how = status === null ? 'by a signal' : `with status ${status}`;
   const unfinished =

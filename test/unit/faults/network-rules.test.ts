@@ -5,7 +5,7 @@ import { partition } from '../../../lab/faults/partition.ts';
 import { delayed, lossy, throttled } from '../../../lab/faults/slow-link.ts';
 import type { ActiveRule, NetworkRule } from '../../../lab/machines/fabric/network.ts';
 import { failureOf } from '../../fakes/failure.ts';
-import { fakeLab } from '../../fakes/lab.ts';
+import { fakeLab, fakeTopology } from '../../fakes/lab.ts';
 
 const never = new AbortController().signal;
 const quick = { ttlMs: 5000, provenWithinMs: 60 };
@@ -17,7 +17,10 @@ function rig(): {
   added: NetworkRule[];
   hit: (i: number) => void;
 } {
-  const { lab } = fakeLab();
+  const nodes = fakeTopology.nodes.map((node) =>
+    node.role === 'server' ? { ...node, nics: [...node.nics, { name: 'eth2', network: 'cross' }] } : node,
+  );
+  const lab = { ...fakeLab().lab, topology: { ...fakeTopology, nodes } };
   const rules: ActiveRule[] = [];
   const added: NetworkRule[] = [];
   lab.network.addRule = (rule) => {
@@ -78,6 +81,18 @@ describe('faults that are rules on frames', () => {
     added.length = 0;
     await partition({ ...peers, direction: 'out' }).inject(context);
     expect(added.map(({ from, to }) => [from, to])).to.deep.equal([['nfs01', 'nfs02']]);
+  });
+
+  it('cut a peer off only on the networks that it is on', async () => {
+    const { context, added } = rig();
+    await partition({ networks: ['lan', 'cross'], peer: ['sv01', 'nfs02'], direction: 'out' }).inject(
+      context,
+    );
+    expect(added.map(({ network, to }) => `${network} ${to}`)).to.have.members([
+      'lan sv01',
+      'lan nfs02',
+      'cross nfs02',
+    ]);
   });
 
   it('are proven when every rule met a frame, and say how many', async () => {

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { stacks } from '../../../lab/cli/registry/stacks.ts';
-import { scenarios } from '../../../lab/cli/registry/scenarios.ts';
+import { scenarios as allScenarios } from '../../../lab/cli/registry/scenarios.ts';
 import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -10,6 +10,8 @@ import { fakeStack } from '../../fakes/stack.ts';
 import { fakeTargets, fakeStage } from '../../fakes/stage.ts';
 import type { Scenario, Stage } from '../../../lab/scenario.ts';
 
+/** test/unit/own-vagrant/ has the scenario that is only for Vagrant projects. */
+const scenarios = allScenarios.filter(({ name }) => name !== 'second-failure');
 const usual = { settings: {} } as const;
 
 /** The fake cluster runs heartbeat, which has no maintenance mode. */

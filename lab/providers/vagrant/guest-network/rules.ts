@@ -194,6 +194,10 @@ function ruleArguments(
 ): string[] {
   const { network, effect, ttlMs } = rule;
   const [a, b] = effectParameters(effect);
+  // On Vagrant's own network, a rule for any sender would also cut this host off.
+  const isShared = nicsOn(receiver, network).some(({ name }) => name === 'eth0');
+  const anySender = isShared ? guests.topology.nodes : [];
+  const senders = sender === undefined ? anySender : [sender];
   const args = {
     id,
     ttl: Math.ceil(ttlMs),
@@ -205,7 +209,7 @@ function ruleArguments(
       .map(({ name, guestName = name }) => `${name}:${guestName}`)
       .join(','),
     from: sender === undefined ? 0 : guests.topology.nodes.indexOf(sender) + 1,
-    macs: sender === undefined ? '' : macsOn(guests, sender, network).join(','),
+    macs: senders.flatMap((each) => macsOn(guests, each, network)).join(','),
     rule: Buffer.from(JSON.stringify(rule)).toString('base64url'),
   };
   return Object.entries(args).map(([key, value]) => `${key}=${value}`);

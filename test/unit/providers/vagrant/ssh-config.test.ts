@@ -39,6 +39,7 @@ describe('what vagrant ssh-config prints', () => {
           port: 22,
           user: 'vagrant',
           identityFile: '/labs/one/.vagrant/machines/sv01/libvirt/private_key',
+          otherKeys: [],
         },
       ],
       [
@@ -48,6 +49,7 @@ describe('what vagrant ssh-config prints', () => {
           port: 2200,
           user: 'vagrant',
           identityFile: '/labs/one/.vagrant/machines/sv01/libvirt/private_key',
+          otherKeys: [],
         },
       ],
     ]);

@@ -1,0 +1,94 @@
+// A snapshot undoes only what is written to the project's own disks.
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { nodeNamed } from '../../machines/topology.ts';
+import type { Lab } from '../../provider.ts';
+import { isOnNetwork, mountOf, optionOf, parseMount, type Mount } from '../../real-cluster/clients/mounts.ts';
+import type { Target } from '../../real-cluster/kinds/target.ts';
+import { UsageError, inQuotes } from '../../util/errors.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { hasAddress, type KnownMachine } from '../machines/known-machines.ts';
+import { machineOfTarget } from './roles.ts';
+
+type Machines = Pick<Lab, 'machine'>;
+
+/**
+ * Returns the target with the user who is to use it: Vagrant's own, or root for a folder in which that one may
+ * not write.
+ * @throws UsageError if the target is outside the project
+ */
+export async function checkedTarget(
+  target: Target,
+  lab: Machines,
+  machines: readonly KnownMachine[],
+  signal: AbortSignal,
+): Promise<Target> {
+  const name = machineOfTarget(target);
+  const ensureInside = async (hosts: readonly string[]): Promise<void> => {
+    for (const host of hosts) {
+      const addresses = await addressesOf(host, name === undefined ? undefined : lab.machine(name), signal);
+      const isInside = (address: string): boolean =>
+        machines.some((each) => hasAddress(each, address)) || (name !== undefined && isLoopback(address));
+      const outside = addresses.find((each) => !isInside(each));
+      if (addresses.length === 0) throw refusal(target, `${name ?? 'this host'} cannot resolve ${host}`);
+      if (outside !== undefined)
+        throw refusal(target, `no machine of the project has the address ${outside}`);
+    }
+  };
+  if (target.kind === 'database') await ensureInside(target.endpoints.map(({ host }) => host));
+  if (target.kind === 'address') await ensureInside([target.host]);
+  if (target.kind !== 'folder') return target;
+
+  if (name === undefined) throw refusal(target, 'it is a folder of this host');
+  const { ssh, syncedFolders } = nodeNamed(machines, name);
+  const path = shellQuote(target.path);
+  const command = `readlink -f ${path} || echo ${path}
+    sudo -n -u ${shellQuote(ssh.user)} test -w ${path} && echo writable
+    cat /proc/self/mountinfo`;
+  const [realPath = '', ...lines] = (await lab.machine(name).exec(command, { signal })).stdout.split('\n');
+  const synced = syncedFolders.find((folder) => `${realPath}/`.startsWith(`${folder.replace(/\/$/, '')}/`));
+  if (synced !== undefined) throw refusal(target, `it is in the synced folder ${synced}`);
+  const mount = mountOf(
+    realPath,
+    lines.flatMap((line) => parseMount(line) ?? []),
+  );
+  if (mount !== undefined && hostTypes.includes(mount.type))
+    throw refusal(target, 'it is a folder of this host');
+  if (mount !== undefined && isOnNetwork(mount)) await ensureInside(serversOfMount(mount));
+  const needsRoot = target.destination === name && !lines.includes('writable');
+  return needsRoot ? { ...target, destination: `root@${name}` } : target;
+}
+
+const hostTypes = ['vboxsf', '9p', 'virtiofs'];
+
+const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
+
+function refusal({ text }: Target, reason: string): UsageError {
+  return new UsageError(
+    `the target ${inQuotes(text)} is not inside the project: ${reason}`,
+    "name what the machines serve themselves, e.g. app:/mnt/shared; for any other cluster, use 'lab measure'",
+  );
+}
+
+/** The source of a mount is `host:/path`, `a,b:/path` or `//host/share`. A cluster file system names a disk. */
+function serversOfMount(mount: Mount): string[] {
+  const address = optionOf(mount, 'addr');
+  if (address !== undefined) return [address];
+  const [, ofShare, ofPath] = /^(?:\/\/([^/]+)|(?:[^@/]*@)?([^/]+):)/.exec(mount.source) ?? [];
+  return (ofShare ?? ofPath)?.split(',').map((host) => host.replace(/:\d+$/, '')) ?? [];
+}
+
+/** Resolves a name as the client does. */
+async function addressesOf(
+  host: string,
+  client: ReturnType<Lab['machine']> | undefined,
+  signal: AbortSignal,
+): Promise<string[]> {
+  if (isIP(host) !== 0) return [host];
+  if (client === undefined) {
+    const found = await lookup(host, { all: true }).catch(() => []);
+    return found.map(({ address }) => address);
+  }
+  const { stdout } = await client.exec(`getent ahosts ${shellQuote(host)}`, { signal, allowFailure: true });
+  return [...new Set(stdout.match(/^\S+/gm))];
+}

@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect } from 'chai';
+import { judgedAgain } from '../../../lab/cli/results/records.ts';
+import type { RunRecord } from '../../../lab/results/record.ts';
+import { terminalText } from '../../../reports/document/terminal.ts';
+import { eachServerSection } from '../../../reports/runs/each-server.ts';
+import { parseRecord } from '../../fixtures/kept-records.ts';
+
+/** A real run on a Vagrant project. */
+function runOf(name: string): RunRecord {
+  const file = new URL(`../../fixtures/projects/runs/${name}.json.gz`, import.meta.url);
+  return judgedAgain(parseRecord(gunzipSync(readFileSync(file)).toString(), name));
+}
+
+const notPassed = (record: RunRecord) =>
+  judgedAgain(record).checks.flatMap(({ name, verdict }) => (verdict === 'pass' ? [] : `${name} ${verdict}`));
+const tableOf = (...names: string[]) =>
+  terminalText(eachServerSection(names.map(runOf)), { colour: false, width: 100 });
+
+describe('runs on a Vagrant project', () => {
+  it('pass a proven fault that stalls nobody, but not one without proof', () => {
+    const record = runOf('halt-web1');
+    expect(notPassed(record)).to.eql([]);
+    const faults = record.faults.map((fault) => ({ ...fault, proof: [] }));
+    expect(notPassed({ ...record, faults })).to.eql(['faults-proven unknown']);
+  });
+
+  it('fail if the service returns only with the server', () => {
+    expect(notPassed(runOf('halt-proxy'))).to.eql(['service-returns fail']);
+  });
+
+  it('show a single point of failure in one table, as the guide does', () => {
+    const table = tableOf('halt-web1', 'halt-web2', 'halt-proxy');
+    expect(table).to.include('proxy is a single point of failure');
+    expect(readFileSync(new URL('../../../docs/own-vagrant.md', import.meta.url), 'utf8')).to.include(
+      table.trim(),
+    );
+    expect(tableOf('halt-web1', 'halt-web2')).to.not.include('single point');
+  });
+});

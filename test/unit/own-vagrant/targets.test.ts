@@ -1,0 +1,110 @@
+import { expect } from 'chai';
+import type { Machine } from '../../../lab/machines/machine.ts';
+import { activeAmong } from '../../../lab/own-vagrant/targets/active-server.ts';
+import { checkedTarget } from '../../../lab/own-vagrant/targets/inside-project.ts';
+import { proposalOf, proposedTargets } from '../../../lab/own-vagrant/targets/propose.ts';
+import { ensureMachinesExist, serversOf, targetsOf } from '../../../lab/own-vagrant/targets/roles.ts';
+import { failureOf } from '../../fakes/failure.ts';
+import { machineOf, mountLine } from './known-machine.ts';
+
+const db1 = machineOf('db1', { address: '192.168.56.11', ports: [22, 5432] });
+const db2 = machineOf('db2', { address: '192.168.56.12', ports: [22, 5432] });
+const app = machineOf('app', { address: '192.168.56.20' });
+const machines = [db1, db2, app];
+const projectWith = (...targets: string[]) => ({ file: '/project/Vagrantfile', targets });
+
+describe('the servers of a Vagrant project', () => {
+  it('are the machines that are no clients, or all if all are', () => {
+    expect(serversOf(projectWith('root@app:/mnt'), machines)).to.eql(['db1', 'db2']);
+    expect(serversOf(projectWith('db1:/mnt', 'db2:/mnt'), [db1, db2])).to.eql(['db1', 'db2']);
+  });
+
+  it('must exist', () => {
+    const project = { ...projectWith('app:/mnt'), servers: ['db1', 'db3'] };
+    expect(() => {
+      ensureMachinesExist(project, machines);
+    }).to.throw("lab.yaml: unknown machine 'db3'");
+  });
+
+  const cases: [what: string, primaries: string[], serviceAddress: string | undefined, active?: string][] = [
+    ['the primary, by its address', ['192.168.56.12'], undefined, 'db2'],
+    ['the primary, by its name, behind a proxy on another server', ['db2', 'db2'], '192.168.56.11', 'db2'],
+    ['the holder of the address', [], '192.168.56.11', 'db1'],
+    ['the holder of the address, among several primaries', ['db1', 'db2'], '192.168.56.11', 'db1'],
+    ['none of several primaries', ['db1', 'db2'], undefined],
+    ['none, if no server has the address', [], '192.168.56.20'],
+  ];
+  for (const [what, primaries, serviceAddress, active] of cases)
+    it(`have as the active one ${what}`, () => {
+      expect(activeAmong([db1, db2], [{ primaries, serviceAddress }])).to.equal(active);
+    });
+
+  it('have no active one if the clients use different ones', () => {
+    const sightings = ['192.168.56.11', '192.168.56.12'].map((each) => ({
+      primaries: [],
+      serviceAddress: each,
+    }));
+    expect(activeAmong([db1, db2], sightings)).to.equal(undefined);
+  });
+});
+
+describe('the targets that lab proposes', () => {
+  it('are databases and network mounts, but no synced folders', () => {
+    const mounts = [
+      mountLine('/vagrant', 'nfs', '192.168.56.1:/home'),
+      mountLine('/srv', 'fuse.glusterfs', 'db1:/v'),
+    ];
+    const proposed = proposedTargets([db1, db2, { ...app, mounts }]);
+    expect(proposed).to.eql([
+      'app:/srv',
+      'app:postgres://USER@192.168.56.11,192.168.56.12/DATABASE?target_session_attrs=read-write',
+    ]);
+    expect(targetsOf(projectWith(...proposed)).map(({ kind }) => kind)).to.eql(['folder', 'database']);
+  });
+
+  it('are not invented', () => {
+    expect(proposalOf([app])).to.include('lab sees no network mount');
+  });
+});
+
+describe('a target of a Vagrant project', () => {
+  /** @param answers what the client prints about the folder */
+  function check(text: string, ...answers: string[]) {
+    const names = { db1: '192.168.56.11', production: '198.51.100.7' };
+    const exec = (command: string) => {
+      const address = Object.entries(names).find(([name]) => command.endsWith(name))?.[1];
+      const stdout = command.startsWith('getent') ? (address ?? '') : answers.join('\n');
+      return Promise.resolve({ stdout, stderr: '', status: 0 });
+    };
+    const [target] = targetsOf(projectWith(text));
+    if (target === undefined) throw new Error('no target');
+    const lab = { machine: () => ({ exec }) as unknown as Machine };
+    return checkedTarget(target, lab, machines, new AbortController().signal);
+  }
+
+  const outside: [reason: string, text: string, ...answers: string[]][] = [
+    ['no machine of the project has the address 198.51.100.7', 'app:postgres://a@db1,production/shop'],
+    ['app cannot resolve elsewhere', 'app:http://elsewhere/'],
+    ['no machine of the project has the address 192.168.56.1', 'app:tcp://192.168.56.1:22'],
+    ['no machine of the project has the address 127.0.0.1', 'http://127.0.0.1:8080/'],
+    ['it is a folder of this host', '/tmp'],
+    ['it is in the synced folder /vagrant', 'app:/link', '/vagrant/data'],
+    ['it is a folder of this host', 'app:/srv', '/srv', mountLine('/srv', 'vboxsf', 'share')],
+    ['address 198.51.100.7', 'app:/srv', '/srv', mountLine('/srv', 'nfs4', 'db1:/', 'addr=198.51.100.7')],
+    ['address 198.51.100.7', 'app:/srv', '/srv', mountLine('/srv', 'fuse.glusterfs', 'production:/volume')],
+  ];
+  for (const [reason, text, ...answers] of outside)
+    it(`is refused: ${text}, ${reason}`, async () => {
+      expect((await failureOf(check(text, ...answers))).message).to.include(reason);
+    });
+
+  it("may be a client's own proxy", async () => {
+    expect((await check('app:postgres://a@127.0.0.1/shop')).destination).to.equal('app');
+  });
+
+  it("is used by root only if Vagrant's user may not write there", async () => {
+    const mount = mountLine('/vagrants', 'fuse.glusterfs', 'db1:/volume');
+    expect((await check('app:/vagrants', '/vagrants', 'writable', mount)).destination).to.equal('app');
+    expect((await check('app:/vagrants', '/vagrants', mount)).destination).to.equal('root@app');
+  });
+});
