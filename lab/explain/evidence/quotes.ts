@@ -36,7 +36,9 @@ export function quotesOf(run: Run, span: Span, filter: QuoteFilter = {}): Quote[
 
 export function quotableLines(run: Run, { fromMs, toMs }: Span, filter: QuoteFilter = {}): TimelineEvent[] {
   const { server, resource, about, source, without = [] } = filter;
-  const node = server ?? Object.keys(stateAt(run, Infinity).servers);
+  // If lab knows none of the cluster's programs, its state has no servers.
+  const followed = run.measurement?.servers.map(({ name }) => name) ?? [];
+  const node = server ?? [...Object.keys(stateAt(run, Infinity).servers), ...followed];
   return between(run, fromMs, toMs, { source: source ?? ['cluster', 'kernel'], node })
     .filter((line) => matches(line, quotedKinds) && !matches(line, toldElsewhere) && !without.includes(line))
     .filter((line) => about === undefined || isAbout(line, about))

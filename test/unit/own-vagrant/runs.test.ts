@@ -6,6 +6,7 @@ import type { RunRecord } from '../../../lab/results/record.ts';
 import { terminalText } from '../../../reports/document/terminal.ts';
 import { eachServerSection } from '../../../reports/runs/each-server.ts';
 import { parseRecord } from '../../fixtures/kept-records.ts';
+import { storiesOf } from '../../../reports/run/story.ts';
 
 /** A real run on a Vagrant project. */
 function runOf(name: string): RunRecord {
@@ -28,6 +29,12 @@ describe('runs on a Vagrant project', () => {
 
   it('fail if the service returns only with the server', () => {
     expect(notPassed(runOf('halt-proxy'))).to.eql(['service-returns fail']);
+  });
+
+  it('count the planted commits of Patroni, and quote the journals of programs that lab does not know', () => {
+    const record = runOf('planted-commits');
+    expect([record.clients[0]?.lost, notPassed(record)]).to.eql([25, ['no-acknowledged-write-lost fail']]);
+    expect(JSON.stringify(storiesOf(record))).to.include('became inactive');
   });
 
   it('show a single point of failure in one table, as the guide does', () => {
