@@ -1,5 +1,4 @@
 targets: ['app:/mnt/shared']
-# This server's distributed brick runs, and all three replicated bricks are connected with no entries left to heal.
+# All five bricks of the two volumes are connected, with no entries left to heal.
 healthy: >-
-  pgrep -f '^/usr/sbin/glusterfsd .*/distributed' &&
-  [ "$(gluster volume heal replicated info | grep -cx 'Number of entries: 0')" = 3 ]
+  [ "$(for n in 2 3; do gluster volume heal replica$n info; done | grep -cx 'Number of entries: 0')" = 5 ]

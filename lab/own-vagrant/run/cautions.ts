@@ -5,17 +5,23 @@ import type { VagrantProject } from '../../stack/vagrant-project.ts';
 import { listed } from '../../util/text/counted.ts';
 import { sharedMountsOf } from '../machines/boots.ts';
 import type { KnownMachines } from '../machines/known-machines.ts';
+import type { Played } from './project-stage.ts';
+
+const steppedClocks =
+  "lab sets the guests' clocks forward after each snapshot and restore, and that alone can keep some software from recovering, " +
+  "such as Patroni 3.0. To rule it out, run 'vagrant reload', and cause the fault with 'lab inject'.";
 
 export function projectCautions(
   project: VagrantProject,
   { machines, provider }: KnownMachines,
-  faults: readonly FaultResult[],
+  { faults, health }: Pick<Played, 'faults' | 'health'>,
 ): string[] {
   const losesPower = ({ node, effects }: FaultResult): boolean =>
     ['off', 'reset', 'halted'].includes(effects?.power ?? '') &&
     machines.some(({ name, hasWriteCache }) => name === node && hasWriteCache);
   const shared = new Set(machines.flatMap(sharedMountsOf).map(({ point }) => point));
   return [
+    health.some(({ ok }) => !ok) && steppedClocks,
     faults.some(losesPower) &&
       `${provider} keeps every write that has reached a virtual disk. A real disk may lose those that were not flushed.`,
     wayOutCaution(project),
@@ -34,17 +40,25 @@ interface Observed {
   unfollowed: readonly string[];
   hasAskedHealth: boolean;
   hasSkippedLock: boolean;
+  /** The types of the file systems that the clients use. */
+  mountTypes: readonly string[];
 }
+
+const spreadsFiles = /gluster|ceph|lustre|beegfs|mfs|moosefs/;
 
 export function notCheckedOnProject(
   { healthy }: VagrantProject,
-  { unfollowed, hasAskedHealth, hasSkippedLock }: Observed,
+  { unfollowed, hasAskedHealth, hasSkippedLock, mountTypes }: Observed,
 ): Measurement['notChecked'] {
   const whyNoHealth =
     healthy === undefined ? 'that needs a command healthy in lab.yaml' : 'the run ended before that';
   return [
     unfollowed.length > 0 && { what: `what ${listed(unfollowed)} logged`, why: 'that needs journalctl' },
     !hasAskedHealth && { what: 'whether the cluster became healthy again', why: whyNoHealth },
+    mountTypes.some((type) => spreadsFiles.test(type)) && {
+      what: 'files that the volume may keep on other servers',
+      why: 'each client writes to one file',
+    },
     hasSkippedLock && { what: 'file locks', why: 'a client that is cut off may rightly lose them' },
   ].filter((each) => each !== false);
 }

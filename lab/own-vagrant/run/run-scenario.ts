@@ -36,6 +36,7 @@ import { clientsBeside, cutOffWriterOf, openVisits, type Visits } from './cast.t
 import { notCheckedOnProject, projectCautions } from './cautions.ts';
 import { openProjectStage, type OpenStage, type Played } from './project-stage.ts';
 import type { Drill } from './drill.ts';
+import { scenarioFiles } from '../../scenario.ts';
 
 /** The machines as the snapshot has them, and what is to be measured on them. */
 export interface RestoredProject {
@@ -223,15 +224,20 @@ function withScenario(
   { project, known, lab, request }: RestoredProject,
   { spec, scenario }: Drill,
   cast: Cast,
-  { faults, health, cautions }: Played,
+  { faults, health, cautions, windows }: Played,
 ): RunRecord {
   const settings = { ...spec.settings, on: cast.on };
-  const { id, stack, provider, rerun, title } = emptyRecord({ ...spec, settings }, scenario, null);
+  const { id, stack, provider, rerun } = emptyRecord({ ...spec, settings }, scenario, null);
+  // The title of a built-in scenario describes its steps on the stacks that lab builds.
+  const title = scenarioFiles.has(scenario)
+    ? scenario.title
+    : windows.map((each) => each.title).join('; then ');
   const { measurement, durationMs } = measured;
   const followed = request.servers.map(({ name }) => name);
   const notChecked = notCheckedOnProject(project, {
     unfollowed: serversOf(lab.topology).flatMap(({ name }) => (followed.includes(name) ? [] : name)),
     hasAskedHealth: health.length > 0,
+    mountTypes: cast.clients.flatMap(({ folder }) => folder?.mount.type ?? []),
     hasSkippedLock: cast.cutOff?.folder !== undefined,
   });
   // The snapshot ends a fault that the scenario has left in place.
@@ -246,7 +252,11 @@ function withScenario(
     final: health.length === 0 ? null : { active: [], expectedActive: '', health, replicas: null },
     measurement: measurement && {
       ...measurement,
-      cautions: [...measurement.cautions, ...cautions, ...projectCautions(project, known, faults)],
+      cautions: [
+        ...measurement.cautions,
+        ...cautions,
+        ...projectCautions(project, known, { faults, health }),
+      ],
       notChecked: [...cast.notChecked, ...notChecked, ...measurement.notChecked],
     },
   };

@@ -7,6 +7,8 @@ import { terminalText } from '../../../reports/document/terminal.ts';
 import { eachServerSection } from '../../../reports/runs/each-server.ts';
 import { parseRecord } from '../../fixtures/kept-records.ts';
 import { storiesOf } from '../../../reports/run/story.ts';
+import { projectCautions, notCheckedOnProject } from '../../../lab/own-vagrant/run/cautions.ts';
+import type { KnownMachines } from '../../../lab/own-vagrant/machines/known-machines.ts';
 
 /** A real run on a Vagrant project. */
 function runOf(name: string): RunRecord {
@@ -35,6 +37,24 @@ describe('runs on a Vagrant project', () => {
     const record = runOf('planted-commits');
     expect([record.clients[0]?.lost, notPassed(record)]).to.eql([25, ['no-acknowledged-write-lost fail']]);
     expect(JSON.stringify(storiesOf(record))).to.include('became inactive');
+  });
+
+  it("name lab's change of the clocks as a doubt if the cluster stays unhealthy", () => {
+    const known = { machines: [], provider: 'libvirt' } as unknown as KnownMachines;
+    const cautionsIf = (ok: boolean) =>
+      projectCautions({ file: 'Vagrantfile', targets: [] }, known, {
+        faults: [],
+        health: [{ what: '', ok, found: '' }],
+      }).join();
+    expect(cautionsIf(false)).to.include('clocks');
+    expect(cautionsIf(true)).to.not.include('clocks');
+  });
+
+  it('say that they have not seen all files of a volume that may spread them', () => {
+    const seen = { unfollowed: [], hasAskedHealth: true, hasSkippedLock: false };
+    const gapsOn = (type: string) =>
+      notCheckedOnProject({ file: 'Vagrantfile', targets: [] }, { ...seen, mountTypes: [type] });
+    expect([gapsOn('fuse.glusterfs').length, gapsOn('nfs4').length]).to.eql([1, 0]);
   });
 
   it('show a single point of failure in one table, as the guide does', () => {
