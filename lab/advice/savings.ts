@@ -37,10 +37,12 @@ function stallSavings(record: AdviceInput): Saving[] {
   // more likely.
   const wasUnsafe =
     hasLoss(record.clients) || overlapsOf(record.tenures ?? []).some(({ of }) => of === 'replica');
+  // The user has named a pause that the cluster must ride out, and the detection was chosen for that.
+  const mustRideOut = 'pause.seconds' in record.settings;
   return record.windows.flatMap((window) =>
     phasesOf(window)
       .filter(({ name }) => !(wasUnsafe && ['detect', 'fence'].includes(name)))
-      .filter(({ name }) => !(name === 'detect' && hasPassedByItself(window, record)))
+      .filter(({ name }) => !(name === 'detect' && (mustRideOut || hasPassedByItself(window, record))))
       .flatMap((phase) => phaseSavings(phase, window, record)),
   );
 }

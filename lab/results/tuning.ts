@@ -136,6 +136,15 @@ export const Tuning = z.strictObject({
 });
 export type Tuning = z.infer<typeof Tuning>;
 
+/** What a tuning would try first, and the output of `lab tune --dry-run --json`. */
+export interface TuningCandidate extends Pick<
+  Tuning,
+  'stack' | 'path' | 'changes' | 'flaws' | 'assumptions'
+> {
+  isTried: false;
+  instructions: Instructions;
+}
+
 export type Side = 'before' | 'after';
 
 /** Returns the run with the longest stall. */

@@ -60,7 +60,7 @@ const definitions: [name: string, description: string, schema: Setting['schema']
   ],
   [
     'pause.seconds',
-    'How long the scenario short-pause stops the server; by default a third of the time until it is declared dead.',
+    'How long the scenario short-pause stops the server; by default a third of the time until it is declared dead. If it is set, no run advises a shorter detection.',
     z.coerce.number(pauseRule).min(shortestPauseSeconds, pauseRule).max(600, pauseRule),
   ],
 ];

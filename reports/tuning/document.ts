@@ -72,7 +72,7 @@ function tuningDocument(tuning: Tuning): Content {
     proofSection(tuning),
     except('terminal', [crashPhaseSection(tuning), cautions]),
     instructionSections(tuning),
-    section('Tried, and left out', list(dropped, { marker: 'dash' }), { id: 'dropped' }),
+    section('Left out', list(dropped, { marker: 'dash' }), { id: 'dropped' }),
     section('The audit still finds', list(flaws, { marker: 'dash' }), { id: 'flaws' }),
     remainingSections(tuning),
     only('terminal', cautions),
@@ -104,7 +104,7 @@ function tuningHead(tuning: Tuning): Content {
 const reasonOf = ({ reason }: DescribedChange): Text => only('page', soft(reason && asSentence(reason)));
 
 function changeSection({ changes, verdict }: Tuning): Content {
-  if (verdict === 'unknown' || changes.length === 0) return [];
+  if (changes.length === 0) return [];
   const changeTable = tableOf({ label: 'Changes', look: 'stacked' }, changes, [
     [{ head: titleCase('change') }, (each) => [changeText(each), reasonOf(each)]],
     [{ head: titleCase('gains') }, gainText],
@@ -116,7 +116,8 @@ function changeSection({ changes, verdict }: Tuning): Content {
   const howToRead = note(
     'The gains come from single trials, in which the changes above were made too, and may be off by a second. The proof has the figures that count.',
   );
-  return section(except('terminal', 'Changes'), [changeTable, except('terminal', howToRead)], {
+  const title = verdict === 'unknown' ? 'Changes that are not proven' : except('terminal', 'Changes');
+  return section(title, [changeTable, except('terminal', howToRead)], {
     id: 'changes',
   });
 }

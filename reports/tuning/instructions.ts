@@ -3,18 +3,16 @@ import { counted } from '../../lab/util/text/counted.ts';
 import { asSentence } from '../../lab/util/text/sentence.ts';
 import { group, line, list, listing, paragraph, paragraphs, section } from '../document/blocks.ts';
 import { except, only } from '../document/formats.ts';
-import type { Content } from '../document/model.ts';
+import type { Content, Text } from '../document/model.ts';
 import { code, fileLink, strong, styled } from '../document/text.ts';
 import { setOptions } from '../run/advice-words.ts';
 
 /** How to apply a tuning. A terminal only says what the patch alone does not do. */
 export function instructionSections({ instructions }: Tuning): Content {
   if (instructions === null) return [];
-  const { needs, commands, unpatched } = instructions;
+  const { needs, commands } = instructions;
   const steps = `Before the patch, your servers need ${counted(needs.length, 'step')}, which the report lists.`;
-  const lacking = paragraphs(
-    unpatched.map(({ change, why }) => `Not in the patch: ${change}. ${asSentence(why)}`),
-  );
+  const lacking = lackingChanges(instructions);
   return [
     only(
       'terminal',
@@ -29,6 +27,10 @@ export function instructionSections({ instructions }: Tuning): Content {
   ];
 }
 
+export function lackingChanges({ unpatched }: Instructions): Content {
+  return paragraphs(unpatched.map(({ change, why }) => `Not in the patch: ${change}. ${asSentence(why)}`));
+}
+
 function patchSection({ diff, set }: Instructions): Content {
   if (diff === '') return [];
   const howToApply = paragraph([
@@ -39,12 +41,15 @@ function patchSection({ diff, set }: Instructions): Content {
   return section('Patch', [howToApply, listing('diff', diff.split(/\r?\n/))], { id: 'patch' });
 }
 
-function stepList(steps: readonly OperatorStep[]): Content {
-  const items = steps.map(({ on, command, restarts, why }) => [
-    [strong(`On ${on}.`), ' ', why, ' '],
+export function stepText({ on, restarts, why }: OperatorStep): Text {
+  return [
+    [strong(`On ${on}.`), ' ', why && `${why} `],
     restarts === null ? 'This restarts nothing.' : styled('bad', `This restarts ${restarts}.`),
-    listing('command', command.split('\n')),
-  ]);
+  ];
+}
+
+function stepList(steps: readonly OperatorStep[]): Content {
+  const items = steps.map((step) => [stepText(step), listing('command', step.command.split('\n'))]);
   return list(items, { marker: 'number' });
 }
 

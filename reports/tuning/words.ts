@@ -37,7 +37,7 @@ export function headlineOf({ verdict, proof, changes }: Tuning): string {
 
 /** Says what the runs with the changes have shown, and which pause the cluster rides out. */
 export function provenSentences({ verdict, proof, pause, changes, path, goal }: Tuning): string[] {
-  if (verdict === 'unknown') return [];
+  if (verdict === 'unknown') return partialSentences(proof);
   const checks = proof.flatMap(({ after }) => after).flatMap((outcome) => outcome.checks);
   const hasPassed = (name: string): boolean => {
     const results = checks.filter((check) => check.name === name);
@@ -64,6 +64,20 @@ export function provenSentences({ verdict, proof, pause, changes, path, goal }: 
       ? ['If a shorter pause is enough for you, name it with --ride-out.']
       : []),
   ];
+}
+
+/** Says how far an incomplete proof has got. */
+function partialSentences(proof: readonly Comparison[]): string[] {
+  const stateOf = ({ runs, before, after }: Comparison): string => {
+    if (after.length === 0) return 'Open';
+    const hasVerdicts = [...before, ...after].every(({ verdict }) => verdict !== 'unknown');
+    return hasVerdicts && before.length + after.length === 2 * runs
+      ? 'Compared before and after'
+      : 'Only tried';
+  };
+  return [...Map.groupBy(proof, stateOf)].map(
+    ([state, steps]) => `${state}: ${steps.map(({ scenario }) => scenario).join(', ')}.`,
+  );
 }
 
 /** Shows a new value as `token 3000 -> 2000`, unless the change is described in words. */

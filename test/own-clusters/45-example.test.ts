@@ -30,9 +30,17 @@ describe('a tuning of examples/keepalived with a slow advert_int', () => {
   const files = edited(filesOf('keepalived'), 'keepalived.conf', 'advert_int 1', 'advert_int 3');
   const folder = join(folderWith(below('slow-web', files)), 'slow-web');
 
+  it('shows the untried patch in a dry run', async () => {
+    const { status, stdout, stderr } = await lab('tune', folder, '--ride-out', '1.5', '--dry-run');
+    expect(status, stderr).to.equal(0);
+    expect(stdout).to.match(/^UNTRIED {2}1 change /);
+    expect(stdout).to.match(/\+ +advert_int 1$/m);
+  });
+
   it('writes a patch that applies, and that shortens the stall', async () => {
     const small = ['--set', 'drbd.size=32', '--set', 'probe.intervalMs=500'];
-    const { status, stdout, stderr } = await lab('tune', folder, '--ride-out', '1.5', '--json', ...small);
+    const goal = ['--ride-out', '1.5', '--max-stall', '80%'];
+    const { status, stdout, stderr } = await lab('tune', folder, ...goal, '--json', ...small);
     expect(status, stderr.slice(-3000) + stdout.slice(0, 1000)).to.equal(0);
     const { files: written, ...json } = JSON.parse(stdout) as { files: { patch: string } };
     const { changes, proof } = Tuning.parse(json);

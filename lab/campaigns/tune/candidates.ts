@@ -68,7 +68,10 @@ function shorterGraceFor(record: RunRecord, { rideOutSeconds }: Goal): Change | 
 /** Returns what would shorten the waits of these runs further, but gives something up, or cannot be proven. */
 export function offersAfter(records: readonly RunRecord[]): Advice[] {
   const savings = records
-    .flatMap((record) => savingsOf(record))
+    // An offer may give up the pause of the goal.
+    .flatMap(({ settings: { 'pause.seconds': _pause, ...settings }, ...record }) =>
+      savingsOf({ ...record, settings }),
+    )
     // What remains of the wait for fencing keeps the data safe.
     .filter(({ phase }) => phase !== phaseLabel('fence'))
     .map(({ advice }) => advice);

@@ -7,7 +7,7 @@ import { pauseBetweenHeartbeatsMs, pauseSecondsOf } from '../../software/pause-l
 import type { DetectionValues } from '../../software/shorter-detection.ts';
 import type { PauseLimit } from '../../stack.ts';
 import { withAssignments } from '../../stack/settings.ts';
-import type { Change, DetectionRules } from './subject.ts';
+import type { Change, DetectionRules, Subject } from './subject.ts';
 
 type Cluster = Pick<LabSpec, 'stack' | 'settings'>;
 
@@ -41,13 +41,15 @@ export function shortOfPause(
 
 /**
  * Returns the change that makes the cluster declare a server dead as soon as a pause of this length allows;
- * undefined if it does that already, if no value of its timer would do, or if the rules forbid the change.
+ * undefined without such a goal, if it does that already, if no value of its timer would do, or if the rules forbid
+ * the change.
  */
 export function detectionFor(
   cluster: Cluster,
-  rideOutSeconds: number,
+  rideOutSeconds: number | null,
   rules: DetectionRules,
 ): Change | undefined {
+  if (rideOutSeconds === null) return undefined;
   const changeFor = (seconds: number): Change | undefined => {
     const advice = leastThatRidesOut(cluster, seconds);
     if (advice === undefined) return undefined;
@@ -56,6 +58,20 @@ export function detectionFor(
   };
   const change = changeFor(rideOutSeconds);
   return change && { ...change, milder: changeFor(rideOutSeconds + 1) };
+}
+
+export function detectionGainSeconds(cluster: Cluster, change: Change): number {
+  return (detectionMsOf(cluster) - detectionMsOf(withAdvice(cluster, change))) / 1000;
+}
+
+const unfenced =
+  'The audit finds no-fencing, so a false alarm can cause a split brain, and lab does not shorten the detection. Add a fence device, or accept that finding in lab.yaml.';
+
+/** Forbids a shorter detection for as long as the changes leave the cluster without fencing. */
+export async function withFencingRule(subject: Subject): Promise<Subject> {
+  const { flaws } = await subject.variant(subject.changes);
+  if (subject.whyKeepDetection !== undefined || flaws.every(({ id }) => id !== 'no-fencing')) return subject;
+  return { ...subject, whyKeepDetection: unfenced, assumptions: [...subject.assumptions, unfenced] };
 }
 
 function longer(cluster: Cluster, advice: Advice, { whyNotLonger }: DetectionRules): Change | undefined {

@@ -1,4 +1,4 @@
-import { failedChecks, type Comparison, type Side } from '../../results/tuning.ts';
+import type { Comparison, Side } from '../../results/tuning.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import type { Scenario } from '../../scenario.ts';
 import { withAssignments } from '../../stack/settings.ts';
@@ -54,22 +54,4 @@ export function compare({ steps }: ProofPlan, before: ProofSide, after: ProofSid
     before: outcomes(before[n]),
     after: outcomes(after[n]),
   }));
-}
-
-/** Something that went wrong with the changes, and not without them. */
-export interface Regression {
-  role: Comparison['role'];
-  what: string;
-}
-
-export function regressionIn(proof: readonly Comparison[]): Regression | undefined {
-  return proof.flatMap(({ scenario, role, before, after }): Regression[] => {
-    if (!before.some(({ broken }) => broken === null)) return [];
-    const failedStart = after.find(({ cameUp }) => !cameUp);
-    if (failedStart !== undefined) return [{ role, what: failedStart.broken ?? '' }];
-    const known = failedChecks(before).map(({ name }) => name);
-    return failedChecks(after)
-      .filter(({ name }) => !known.includes(name))
-      .map(({ name, message }) => ({ role, what: `${scenario} failed ${name}: ${message}` }));
-  })[0];
 }

@@ -1,6 +1,6 @@
 import { join, posix } from 'node:path';
 import type { RunRecord } from '../../results/record.ts';
-import type { Outcome } from '../../results/tuning.ts';
+import { failedChecks, type Outcome } from '../../results/tuning.ts';
 import { buildHash } from '../../run/cluster/description.ts';
 import { labDirectory, readLabJson } from '../../run/cluster/lab-folder.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
@@ -14,8 +14,9 @@ import type { Progress } from '../../util/progress.ts';
 import { openScheduler } from '../scheduler/scheduler.ts';
 import { runUnattended, type Runner } from '../workers/runner.ts';
 import { outcomeOf } from './outcome.ts';
-import type { TimeLeft } from './time-left.ts';
+import { whyTooShort, type TimeLeft } from './time-left.ts';
 import { trialsFolder, type TuningFolder } from './tuning-folder.ts';
+import { shortSeconds } from '../../results/figures.ts';
 
 export interface RunRequest {
   title: string;
@@ -43,6 +44,8 @@ export interface RunsOptions {
   folder: TuningFolder;
   jobs: number;
   limitSeconds: number | undefined;
+  /** Each run gets it as `pause.seconds`, so that its page advises no shorter detection. */
+  rideOutSeconds: number | null;
   timeLeft: TimeLeft;
   progress: Progress;
   signal: AbortSignal;
@@ -65,11 +68,21 @@ export function openRuns(options: RunsOptions): Runs {
     if (spec !== undefined) await down(spec, { purge: false });
   };
 
+  const startedMs = performance.now();
+  let tooShort: string | undefined;
+  const warnIfTooShort = (): void => {
+    if (limitSeconds === undefined || tooShort !== undefined) return;
+    tooShort = whyTooShort(limitSeconds, (performance.now() - startedMs) / 1000, timeLeft.seconds());
+    if (tooShort !== undefined) progress.note(tooShort);
+  };
+
   const scheduler = openScheduler({
     run: async (task: Task): Promise<Measured> => {
       const measured = failedStarts.get(task.lab) ?? (await makeRun(task, !ready.has(task.lab), options));
       if (cannotComeUp(measured.record) && !ready.has(task.lab)) failedStarts.set(task.lab, measured);
       if (cameUp(measured.record)) ready.add(task.lab);
+      progress.note(`${task.title}: ${figuresOf(measured.outcome)}`);
+      warnIfTooShort();
       return measured;
     },
     // A run that would only wait for its lab to be built must not take the place of one that comes later.
@@ -117,6 +130,13 @@ export function openRuns(options: RunsOptions): Runs {
   };
 }
 
+function figuresOf(outcome: Outcome): string {
+  const { broken, stallSeconds, isOpen } = outcome;
+  if (broken !== null) return broken;
+  const stall = stallSeconds === null ? 'no stall' : `${isOpen ? 'over ' : ''}${shortSeconds(stallSeconds)}`;
+  return [stall, ...failedChecks([outcome]).map(({ name }) => `fails ${name}`)].join(', ');
+}
+
 const isTrial = ({ trialAt }: RunRequest): boolean => trialAt !== undefined;
 
 /** Names the lab after what it is built from, so that variants which differ only in timers share one. */
@@ -136,8 +156,10 @@ function taskOf(request: RunRequest): Task {
 }
 
 async function makeRun(task: Task, builds: boolean, options: RunsOptions): Promise<Measured> {
-  const { runner, folder, timeLeft, progress, signal } = options;
-  const { title, spec, scenario, trialAt, key } = task;
+  const { runner, folder, timeLeft, rideOutSeconds, progress, signal } = options;
+  const { title, scenario, trialAt, key } = task;
+  const pause = rideOutSeconds === null ? {} : { 'pause.seconds': rideOutSeconds };
+  const spec = { ...task.spec, settings: { ...pause, ...task.spec.settings } };
   const subfolder = isTrial(task) ? trialsFolder : '.';
   const record = await progress.step(title, (inner) =>
     timeLeft.during(task, builds, () =>

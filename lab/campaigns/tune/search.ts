@@ -1,14 +1,17 @@
 import type { Goal } from '../../results/tuning.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { changesAfter } from './candidates.ts';
-import { detectionFor } from './detection.ts';
+import { detectionFor, detectionGainSeconds } from './detection.ts';
 import type { Measured } from './runs.ts';
 import type { Change } from './subject.ts';
 import { gainOf, leastGainSeconds, stallOf, trial, type Candidate, type TrialContext } from './trials.ts';
+import { whyOutOfReach } from './goal.ts';
 
 export interface SearchContext extends TrialContext {
   original: LabSpec;
   goal: Goal;
+  /** Tells the user at once. */
+  say: (text: string) => void;
 }
 
 export interface Choice {
@@ -18,25 +21,30 @@ export interface Choice {
   /** Changes that the goal did not seem to need. */
   spare: Change[];
   dropped: { change: Change; why: string }[];
+  /** Announces each change that is dropped. */
+  say: (text: string) => void;
 }
 
 /** The work of a takeover varies by this much from one run to the next. */
 const jitterSeconds = 0.5;
 const noGain = 'it did not shorten the stall';
+const noTime = 'there was no time for its trial';
 
 /**
  * Chooses the changes. The remedies and recipes are tried first. The phases of that trial show which timers are
  * worth changing, and their values are calculated; further trials only confirm them.
  */
 export async function search(context: SearchContext): Promise<Choice> {
-  const { subject, goal, original } = context;
-  const detection =
-    goal.rideOutSeconds === null ? undefined : detectionFor(original, goal.rideOutSeconds, subject);
-  const choice: Choice = { changes: [...subject.changes], gains: new Map(), spare: [], dropped: [] };
+  const { subject, goal, original, say } = context;
+  const detection = detectionFor(original, goal.rideOutSeconds, subject);
+  const choice: Choice = { changes: [...subject.changes], gains: new Map(), spare: [], dropped: [], say };
   if (detection?.purpose === 'pause') choice.changes.push(detection);
 
   const first = await workingTrial(context, choice);
   if (first === undefined) return choice;
+  const savedSeconds = detection?.purpose === 'stall' ? detectionGainSeconds(original, detection) : 0;
+  const outOfReach = whyOutOfReach(goal, first.outcome, savedSeconds);
+  if (outOfReach !== undefined) say(outOfReach);
   const timers = [
     ...changesAfter(first.record, goal),
     ...(detection?.purpose === 'stall' ? [detection] : []),
@@ -50,6 +58,7 @@ export async function search(context: SearchContext): Promise<Choice> {
 export function drop(choice: Choice, change: Change, why: string): void {
   choice.changes = choice.changes.filter((each) => each !== change);
   choice.dropped.push({ change, why });
+  choice.say(`left out: ${change.change}: ${why}`);
 }
 
 const recipesIn = ({ changes }: Choice): Change[] => changes.filter(({ purpose }) => purpose === 'stall');
@@ -86,18 +95,18 @@ async function chooseTimers(
       break;
     }
     let gainSeconds = await gainOf(context, withKept(), withKept(timer));
-    if (gainSeconds === -Infinity) {
-      choice.dropped.push({ change: timer, why: 'its trial failed, or was not made' });
+    if (gainSeconds === undefined || gainSeconds === -Infinity) {
+      drop(choice, timer, gainSeconds === undefined ? noTime : 'its trial failed');
       continue;
     }
     if (gainSeconds < leastGainSeconds && idle.length > 0) {
-      gainSeconds = await gainOf(context, withKept(), withKept(...idle, timer));
+      gainSeconds = (await gainOf(context, withKept(), withKept(...idle, timer))) ?? gainSeconds;
       if (gainSeconds >= leastGainSeconds) kept.push(...idle.splice(0));
     }
     (gainSeconds < leastGainSeconds ? idle : kept).push(timer);
     if (gainSeconds >= leastGainSeconds) noteGain(choice, timer, gainSeconds);
   }
-  choice.dropped.push(...idle.map((change) => ({ change, why: noGain })));
+  for (const change of idle) drop(choice, change, noGain);
   return kept;
 }
 
@@ -115,13 +124,15 @@ async function weighRecipes(
   const [recipe] = recipes;
   if (recipe === undefined) return;
   const overOriginal = await gainOf(context, { changes: [], timers: [] }, { changes, timers: [] });
+  if (overOriginal === undefined) return;
   if (overOriginal >= leastGainSeconds) {
     if (recipes.length === 1) noteGain(choice, recipe, overOriginal);
     return;
   }
   const remedies = changes.filter((change) => !recipes.includes(change));
   const gainSeconds = await gainOf(context, { changes: remedies, timers }, { changes, timers });
-  if (gainSeconds < leastGainSeconds) for (const each of recipes) drop(choice, each, noGain);
+  if (gainSeconds !== undefined && gainSeconds < leastGainSeconds)
+    for (const each of recipes) drop(choice, each, noGain);
 }
 
 function noteGain({ gains }: Choice, change: Change, seconds: number): void {

@@ -14,6 +14,8 @@ export interface TimeLeft {
   setUpcoming(runs: readonly Run[]): void;
   setWaiting(runs: readonly (Run & { lab: string })[], ready: ReadonlySet<string>): void;
   during<T>(run: Run, builds: boolean, work: () => Promise<T>): Promise<T>;
+  /** Trials that the search has not asked for yet come on top. */
+  seconds(): number;
   /** E.g. `7 runs done, about 12 min left`. */
   text: () => string;
 }
@@ -29,6 +31,10 @@ export function estimateTimeLeft(jobs: number, nowMs = () => performance.now()):
   const usualOf = ({ trialAt }: Run): number => usualSeconds[trialAt === undefined ? 'run' : 'trial'];
   const pace = (): number =>
     done.length === 0 ? 1 : sum(done.map(({ took }) => took)) / sum(done.map(({ usual }) => usual));
+  const seconds = (): number => {
+    const rests = [...running].map(({ usual, startedMs }) => pace() * usual - (nowMs() - startedMs) / 1000);
+    return (pace() * (upcoming + waiting) + sum(rests.filter((rest) => rest > 0))) / jobs;
+  };
   return {
     estimateOf: (run) => ({
       runSeconds: pace() * usualOf(run),
@@ -49,11 +55,24 @@ export function estimateTimeLeft(jobs: number, nowMs = () => performance.now()):
       done.push({ usual: entry.usual, took: (nowMs() - entry.startedMs) / 1000 });
       return result;
     },
+    seconds,
     text: () => {
-      const rests = [...running].map(({ usual, startedMs }) => pace() * usual - (nowMs() - startedMs) / 1000);
-      const seconds = (pace() * (upcoming + waiting) + sum(rests.filter((rest) => rest > 0))) / jobs;
-      const left = seconds < 1 ? '' : `, about ${formatDuration(seconds)} left`;
+      const left = seconds() < 1 ? '' : `, about ${formatDuration(seconds())} left`;
       return `${counted(done.length, 'run')} done${left}`;
     },
   };
+}
+
+/** Says so if the runs that are left will not fit into the limit of `--for`. */
+export function whyTooShort(
+  limitSeconds: number,
+  elapsedSeconds: number,
+  leftSeconds: number,
+): string | undefined {
+  const neededSeconds = elapsedSeconds + leftSeconds;
+  if (neededSeconds <= limitSeconds) return undefined;
+  return (
+    `--for ${formatDuration(limitSeconds)} is too short: this host needs about ${formatDuration(neededSeconds)} or more; ` +
+    'lab will end with what it has, and the same command continues'
+  );
 }

@@ -44,19 +44,24 @@ export function stallOf(measured: Measured | undefined): number {
 }
 
 /**
- * Returns how much shorter the stall of `next` is; -Infinity if its clients do not resume. Clients notice the
- * service only at their next retry, so a crash at a lucky moment can hide a gain. If the first moment shows
- * none, the worst of all moments decides.
+ * Returns how much shorter the stall of `next` is; -Infinity if its clients do not resume, and undefined if there
+ * was no time for a trial. Clients notice the service only at their next retry, so a crash at a lucky moment can
+ * hide a gain. If the first moment shows none, the worst of all moments decides.
  */
-export async function gainOf(context: TrialContext, last: Candidate, next: Candidate): Promise<number> {
-  const gainAt = async (moments: readonly number[]): Promise<number> => {
-    const worstOf = async (candidate: Candidate): Promise<number> =>
-      Math.max(
-        ...(await Promise.all(moments.map((moment) => trial(context, candidate, moment)))).map(stallOf),
-      );
-    const [before, after] = await Promise.all([worstOf(last), worstOf(next)]);
-    return after === Infinity ? -Infinity : before - after;
+export async function gainOf(
+  context: TrialContext,
+  last: Candidate,
+  next: Candidate,
+): Promise<number | undefined> {
+  const gainAt = async (moments: readonly number[]): Promise<number | undefined> => {
+    const trialsOf = (candidate: Candidate) =>
+      Promise.all(moments.map((moment) => trial(context, candidate, moment)));
+    const [before, after] = await Promise.all([trialsOf(last), trialsOf(next)]);
+    if ([...before, ...after].includes(undefined)) return undefined;
+    const afterSeconds = Math.max(...after.map(stallOf));
+    return afterSeconds === Infinity ? -Infinity : Math.max(...before.map(stallOf)) - afterSeconds;
   };
   const first = await gainAt(crashMoments.slice(0, 1));
-  return first >= leastGainSeconds || first === -Infinity ? first : await gainAt(crashMoments);
+  const isUnclear = first !== undefined && first > -Infinity && first < leastGainSeconds;
+  return isUnclear ? await gainAt(crashMoments) : first;
 }

@@ -1,52 +1,63 @@
 import { noFalseAlarm } from '../../checks/no-false-alarm.ts';
-import { failedChecks, worstCrash, type Comparison, type Goal, type Tuning } from '../../results/tuning.ts';
+import {
+  failedChecks,
+  worstCrash,
+  type Comparison,
+  type Goal,
+  type Tuning,
+  type ChosenChange,
+  type TuningCandidate,
+} from '../../results/tuning.ts';
 import { shortestPauseSeconds } from '../../stack/application-settings.ts';
 import { offersAfter } from './candidates.ts';
-import { longestPauseSeconds, shortOfPause } from './detection.ts';
-import {
-  compare,
-  measureSide,
-  regressionIn,
-  runsOf,
-  type ProofPlan,
-  type ProofSide,
-  type ProofStep,
-  type Regression,
-} from './proof.ts';
+import { longestPauseSeconds, shortOfPause, detectionFor, withFencingRule } from './detection.ts';
+import { compare, measureSide, runsOf, type ProofPlan, type ProofSide, type ProofStep } from './proof.ts';
 import type { Runs } from './runs.ts';
 import { drop, search, type Choice } from './search.ts';
-import { described, type Subject, type Variant } from './subject.ts';
+import { described, type Subject, type Variant, type Change } from './subject.ts';
 import type { TimeLeft } from './time-left.ts';
 import { leastGainSeconds } from './trials.ts';
 import { verdictOf } from './verdict.ts';
+import { newFlawIn, regressionIn, withdrawCause } from './withdraw.ts';
+import { percentOfStall } from './goal.ts';
+import { phases } from '../../results/phases.ts';
+import { UsageError } from '../../util/errors.ts';
 
 export interface TuningRequest {
   subject: Subject;
   goal: Goal;
+  /** Replaces the goal's stall by this percentage of that of the unchanged cluster. */
+  maxStallPercent?: number | undefined;
   /** The scenarios of the proof, the crash first. */
   steps: readonly [ProofStep, ...ProofStep[]];
   runs: Runs;
   timeLeft: TimeLeft;
+  /** Tells the user at once. */
+  say: (text: string) => void;
 }
 
 interface Proven {
   variant: Variant;
   after: ProofSide;
   proof: Comparison[];
+  /** What is worse with the changes, if lab could not find out why. */
+  unexplained: string | undefined;
 }
 
 /** Searches for changes, and proves them on a cluster that is built from the changed files. */
 export async function tune(request: TuningRequest): Promise<Tuning> {
-  const { subject, goal, steps, runs, timeLeft } = request;
+  const { steps, runs, timeLeft, say } = request;
   const startedMs = performance.now();
   const elapsedSeconds = (): number => Math.round((performance.now() - startedMs) / 1000);
+  const subject = await withFencingRule(request.subject);
   const original = await subject.variant([]);
-  const pauseSeconds = goal.rideOutSeconds ?? longestPauseSeconds(original.spec);
+  const pauseSeconds = request.goal.rideOutSeconds ?? longestPauseSeconds(original.spec);
   const plan = { steps, pauseSeconds: Math.max(shortestPauseSeconds, pauseSeconds) };
 
   // The runs of the unchanged cluster use the cores that the trials leave.
   timeLeft.setUpcoming(steps.flatMap(runsOf));
-  const searched = search({ subject, original: original.spec, goal, crash: steps[0].scenario, runs });
+  const goal = await goalInSeconds(request, plan, original);
+  const searched = search({ subject, original: original.spec, goal, crash: steps[0].scenario, runs, say });
   const [{ choice, searchSeconds }, before] = await Promise.all([
     searched.then((found) => ({ choice: found, searchSeconds: elapsedSeconds() })),
     measureSide(runs, plan, 'before', original.spec),
@@ -57,12 +68,13 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
       await measureSide(runs, plan, 'after', spec);
     }),
   ]);
-  const proven = await proveOrRevise(request, plan, { original, before }, choice);
+  const proven = await proveOrRevise({ ...request, subject, goal }, plan, { original, before }, choice);
 
   const { spec, flaws, instructions } = proven.variant;
   const judged = verdictOf({
     goal,
     proof: proven.proof,
+    unexplained: proven.unexplained,
     flaws,
     acceptsSplitBrain: subject.acceptsSplitBrain,
     shortOfPause: shortOfPause(spec, goal.rideOutSeconds, subject),
@@ -71,8 +83,7 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
   const offers = offersAfter(fullRuns.map(({ record }) => record));
   return {
     schema: 1,
-    stack: original.spec.stack.name,
-    path: original.spec.stack.twin?.(original.spec.settings).path ?? null,
+    ...identityOf(original.spec),
     goal,
     ...judged,
     pause: {
@@ -80,22 +91,62 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
       beforeSeconds: longestPauseSeconds(original.spec),
       afterSeconds: longestPauseSeconds(spec),
     },
-    changes: choice.changes.map((change) => ({
-      ...described(change),
-      purpose: change.purpose,
-      finding: change.finding ?? null,
-      gainSeconds: choice.gains.get(change) ?? null,
-    })),
+    changes: choice.changes.map((change) => chosen(change, choice.gains.get(change) ?? null)),
     instructions: choice.changes.length === 0 || judged.verdict === 'unknown' ? null : instructions,
     dropped: choice.dropped.map(({ change, why }) => ({ ...described(change), why })),
     offers: offers
-      .filter(({ setting }) => subject.whyKeepDetection === undefined || setting?.name !== 'token')
+      .filter(({ setting }) => subject.whyKeepDetection === undefined || !isDetection(setting?.name))
       .map(described),
     flaws: judged.verdict === 'unknown' ? original.flaws : flaws,
     proof: proven.proof,
     assumptions: subject.assumptions,
     took: { searchSeconds, seconds: elapsedSeconds() },
   };
+}
+
+const isDetection = (setting = ''): boolean => phases.detect.settings?.includes(setting) === true;
+
+/** A percentage refers to the longest stall after a crash, so those runs come first. */
+async function goalInSeconds(
+  { goal, maxStallPercent, runs, say }: TuningRequest,
+  plan: ProofPlan,
+  { spec }: Variant,
+): Promise<Goal> {
+  if (maxStallPercent === undefined) return goal;
+  const crashes = await measureSide(runs, { ...plan, steps: plan.steps.slice(0, 1) }, 'before', spec);
+  const outcomes = crashes.flat().map(({ outcome }) => outcome);
+  const maxStallSeconds = percentOfStall(maxStallPercent, outcomes);
+  if (maxStallSeconds === null && outcomes.length > 0)
+    throw new UsageError(
+      `the unchanged cluster has no stall of which ${maxStallPercent}% could be taken: ${outcomes[0]?.broken ?? 'none was measured'}`,
+      'give --max-stall in seconds',
+    );
+  if (maxStallSeconds !== null) say(`the goal is ${maxStallSeconds} s, ${maxStallPercent}% of today's stall`);
+  return { ...goal, maxStallSeconds };
+}
+
+/** Returns what a tuning would try first, without any run. */
+export async function candidateOf(given: Subject, { rideOutSeconds }: Goal): Promise<TuningCandidate> {
+  const subject = await withFencingRule(given);
+  const { spec } = await subject.variant([]);
+  const changes = [...subject.changes, detectionFor(spec, rideOutSeconds, subject) ?? []].flat();
+  const { instructions, flaws } = await subject.variant(changes);
+  return {
+    isTried: false,
+    ...identityOf(spec),
+    changes: changes.map((change) => chosen(change, null)),
+    instructions,
+    flaws,
+    assumptions: subject.assumptions,
+  };
+}
+
+function identityOf({ stack, settings }: Variant['spec']): Pick<Tuning, 'stack' | 'path'> {
+  return { stack: stack.name, path: stack.twin?.(settings).path ?? null };
+}
+
+function chosen(change: Change, gainSeconds: number | null): ChosenChange {
+  return { ...described(change), purpose: change.purpose, finding: change.finding ?? null, gainSeconds };
 }
 
 /** Repeats the proof with other changes for as long as it calls for that. Each round uses up a change. */
@@ -109,32 +160,13 @@ async function proveOrRevise(
     const variant = await subject.variant(choice.changes);
     const after = await measureSide(runs, plan, 'after', variant.spec);
     const proof = compare(plan, before, after);
-    const regression = newFlawIn(variant, original) ?? regressionIn(proof);
+    const regression = newFlawIn(variant, original) ?? regressionIn(proof, { runs, plan, before });
     const isRevised =
       regression === undefined
         ? lengthenDetection(choice, proof) || reviseForGoal(choice, proof, goal)
-        : withdraw(choice, regression);
-    if (!isRevised) return { variant, after, proof };
+        : await withdrawCause(subject, choice, regression);
+    if (!isRevised) return { variant, after, proof, unexplained: regression?.what };
   }
-}
-
-function newFlawIn({ flaws }: Variant, original: Variant): Regression | undefined {
-  const flaw = flaws.find(({ id }) => !original.flaws.some((each) => each.id === id));
-  const role = flaw?.id === 'fence-race' ? 'cut' : 'asked';
-  return flaw && { role, what: `the audit found ${flaw.id}: ${flaw.message}` };
-}
-
-/** Takes back the change that most likely caused a regression. Returns false if there is none. */
-function withdraw(choice: Choice, { role, what }: Regression): boolean {
-  const { changes } = choice;
-  const suspect =
-    changes.find(({ riskShowsIn }) => riskShowsIn === role) ??
-    changes.findLast(({ purpose, riskShowsIn }) => purpose === 'stall' && riskShowsIn === undefined) ??
-    changes.at(-1);
-  if (suspect === undefined) return false;
-  drop(choice, suspect, `with the changes, ${what}`);
-  if (role === 'pause' && suspect.milder !== undefined) choice.changes.push(suspect.milder);
-  return true;
 }
 
 /** Tries a longer timer if the one that was calculated for a longer pause does not ride it out. */

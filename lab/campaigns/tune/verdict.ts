@@ -3,6 +3,8 @@ import { shortSeconds } from '../../results/figures.ts';
 import { failedChecks, worstOutcome, type Comparison, type Tuning } from '../../results/tuning.ts';
 
 type Evidence = Pick<Tuning, 'goal' | 'proof' | 'flaws'> & {
+  /** What is worse with the changes, if lab could not find out why. */
+  unexplained: string | undefined;
   acceptsSplitBrain: boolean;
   /** Why the timers do not allow the pause of the goal. */
   shortOfPause: string | undefined;
@@ -11,11 +13,18 @@ type Evidence = Pick<Tuning, 'goal' | 'proof' | 'flaws'> & {
 /** Says whether the goal is reached. Nothing counts as reached while a check fails, or a serious flaw remains. */
 export function verdictOf(evidence: Evidence): Pick<Tuning, 'verdict' | 'reasons'> {
   const gaps = [...new Set(evidence.proof.flatMap(gapsIn))];
+  if (evidence.unexplained !== undefined)
+    gaps.push(
+      `With the changes, ${firstClause(evidence.unexplained)}. lab could not find out which one causes that.`,
+    );
   if (gaps.length > 0) return { verdict: 'unknown', reasons: gaps };
+  const isAccepted = ({ role, after }: Comparison): boolean =>
+    evidence.acceptsSplitBrain && role === 'cut' && failedChecks(after).length > 0;
+  const deciding = { ...evidence, proof: evidence.proof.filter((each) => !isAccepted(each)) };
   const reasons = [
-    ...longStalls(evidence),
+    ...longStalls(deciding),
     evidence.shortOfPause,
-    ...failures(evidence),
+    ...failures(deciding),
     ...seriousFlaws(evidence),
   ].filter((reason) => reason !== undefined);
   return { verdict: reasons.length === 0 ? 'pass' : 'fail', reasons };
@@ -47,17 +56,15 @@ function longStalls({ goal: { maxStallSeconds }, proof }: Evidence): string[] {
   });
 }
 
-function failures({ proof, acceptsSplitBrain }: Evidence): string[] {
-  return proof
-    .filter(({ role }) => role !== 'cut' || !acceptsSplitBrain)
-    .flatMap(({ scenario, after }) => {
-      const failed = failedChecks(after);
-      const main = failed.find(({ name }) => name === noAcknowledgedWriteLost.name) ?? failed[0];
-      if (main === undefined) return [];
-      const others = failed.filter((check) => check !== main).map(({ name }) => name);
-      const also = others.length === 0 ? '' : ` It also fails ${others.join(', ')}.`;
-      return `${scenario} fails ${main.name}: ${firstClause(main.message)}.${also}`;
-    });
+function failures({ proof }: Evidence): string[] {
+  return proof.flatMap(({ scenario, after }) => {
+    const failed = failedChecks(after);
+    const main = failed.find(({ name }) => name === noAcknowledgedWriteLost.name) ?? failed[0];
+    if (main === undefined) return [];
+    const others = failed.filter((check) => check !== main).map(({ name }) => name);
+    const also = others.length === 0 ? '' : ` It also fails ${others.join(', ')}.`;
+    return `${scenario} fails ${main.name}: ${firstClause(main.message)}.${also}`;
+  });
 }
 
 /** A semicolon in a quoted log line does not end the clause. */

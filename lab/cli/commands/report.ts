@@ -1,7 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { UsageError, inQuotes } from '../../util/errors.ts';
+import { UsageError, inQuotes, exitCode } from '../../util/errors.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { counted } from '../../util/text/counted.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
@@ -18,11 +18,13 @@ import { readOrEmpty } from '../../util/files/files.ts';
 import { validJson } from '../../util/input/strict-schema.ts';
 import { examplesText } from '../help.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
+import { readTuning, reportTuning } from '../tune/results.ts';
 
 export const examples: Examples = [
   ['lab report', 'the latest run'],
-  ['lab report lab-results/*', 'all runs, except those of sweeps and hunts'],
+  ['lab report lab-results/*', 'all runs, except those of sweeps, hunts and tunings'],
   ['lab report lab-results/* --summary', 'median, worst and spread of all runs'],
+  ['lab report tune-20270105T085515Z-shop', 'a tuning'],
   ['lab report --night', 'the latest night'],
   ['lab report merge shards/* --out lab-results', 'join the shards of a night'],
 ];
@@ -32,7 +34,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .description(
       'Judge recorded runs again with the checks of this release, and redraw their reports. Records are not changed.',
     )
-    .argument('[run...]', 'id, folder or record.json of a run (default: the latest run)')
+    .argument(
+      '[run...]',
+      'id, folder or record.json of a run, or the folder of a tuning (default: the latest run)',
+    )
     .option('--sweep', 'redraw a sweep instead: give its folder (default: the latest sweep)')
     .option('--night', 'redraw a night instead: give its id (default: the latest night)')
     .addOption(reportsOption)
@@ -96,6 +101,11 @@ async function reportRuns(
   results: string,
   asked: readonly string[],
 ): Promise<number> {
+  const stored = asked.length === 1 ? await readTuning(context.cwd, results, asked.join()) : undefined;
+  if (stored !== undefined) {
+    await reportTuning(context, options, stored.tuning, stored.folder);
+    return exitCode[stored.tuning.verdict];
+  }
   const named = asked.length === 1 ? asked : asked.filter((path) => !isNonRunEntry(path));
   const runs = asked.length > 0 ? named : [await latestRun(context, results)];
   if (runs.length === 0) throw noRuns(results);

@@ -1,10 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { renderTuning, renderTuningHtml } from '../../../reports/tuning/document.ts';
 import type { ProofStep } from '../../campaigns/tune/proof.ts';
 import { openRuns } from '../../campaigns/tune/runs.ts';
 import { estimateTimeLeft } from '../../campaigns/tune/time-left.ts';
-import { tune, type TuningRequest } from '../../campaigns/tune/tune.ts';
+import { tune, type TuningRequest, candidateOf } from '../../campaigns/tune/tune.ts';
 import { openTuningFolder, type TuningFolder } from '../../campaigns/tune/tuning-folder.ts';
 import type { Goal, Tuning } from '../../results/tuning.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
@@ -12,27 +11,27 @@ import type { Scenario } from '../../scenario.ts';
 import { whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError, UsageError, exitCode, inQuotes } from '../../util/errors.ts';
 import { holdLock } from '../../util/files/file-lock.ts';
-import { replaceFile } from '../../util/files/files.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 import { prepareHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import { ensureSuited, scenarioFrom } from '../load/own-scenario.ts';
 import { jobsOption, oneStack, outOption, sameStackOption, setOption, stackArgument } from '../options.ts';
-import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
+import { printNote } from '../output.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { scenarioNamed } from '../registry/scenarios.ts';
-import { displayPath } from '../results/print-run.ts';
 import { styleOf, withProgress } from '../terminal/progress.ts';
 import { filesSubject } from '../tune/files-subject.ts';
 import { stackSubject } from '../tune/stack-subject.ts';
 import { jobsOf, withRunner } from '../workers/runner.ts';
 import { workersView } from '../workers/view.ts';
+import { printCandidate, reportTuning, saveTuning } from '../tune/results.ts';
 
 export const examples: Examples = [
   ['lab tune ./my-cluster', 'as far as is safe, without giving anything up'],
   ['lab tune ./my-cluster --max-stall 15 --ride-out 4', 'a longer pause may cause a failover'],
-  ['lab tune heartbeat-sarge --ride-out 4', 'settings for a built-in stack'],
+  ['lab tune ./my-cluster --dry-run', 'what it would try, in seconds'],
+  ['lab tune pacemaker-nfs --ride-out 2', 'settings for a built-in stack'],
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
@@ -43,10 +42,14 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addArgument(stackArgument)
     .addOption(sameStackOption)
     .addOption(setOption)
-    .option('--max-stall <seconds>', 'the goal (default: as short as is safe)')
+    .option(
+      '--max-stall <seconds>',
+      "the goal, or a share of today's stall such as 50% (default: as short as is safe)",
+    )
     .option('--ride-out <seconds>', 'the longest pause that must not cause a failover (default: as before)')
     .option('--scenarios <names>', 'comma-separated list of further scenarios for the proof')
     .option('--for <time>', 'start no run that would end later than this, e.g. 1h')
+    .option('--dry-run', 'only show the patch and the commands that it would try first, without machines')
     .addOption(jobsOption)
     .addOption(outOption)
     .action(async (stackArg, _options, command) => {
@@ -63,14 +66,21 @@ type TuneOptions = GlobalOptions & {
   scenarios?: string;
   for?: string;
   jobs?: number;
+  dryRun?: true;
 };
 
 async function tuneCluster(context: CliContext, options: TuneOptions, stackArg?: string): Promise<void> {
   const rideOutSeconds = rideOutOf(options.rideOut);
   const limitSeconds = options.for === undefined ? undefined : durationSeconds(options.for, '--for');
   const stack = oneStack(stackArg, options.stack) ?? context.env['LAB_STACK'];
+  const maxStallPercent = percentOf(options.maxStall);
+  const maxStall = maxStallPercent === undefined ? options.maxStall : undefined;
   // With a name of its own, the request takes no settings from a lab that is running.
-  const request = await labRequest(context, { ...options, name: 'tune' }, { stack, set: options.set });
+  const request = await labRequest(
+    context,
+    { ...options, maxStall, name: 'tune' },
+    { stack, set: options.set },
+  );
   // The goal is judged for the whole tuning. Each run keeps the limit that follows from its settings.
   const { maxStallSeconds = request.spec.stack.maxStallSeconds ?? null, ...spec } = request.spec;
   const goal: Goal = { maxStallSeconds, rideOutSeconds };
@@ -88,10 +98,31 @@ async function tuneCluster(context: CliContext, options: TuneOptions, stackArg?:
     path === undefined
       ? stackSubject(spec, context)
       : await filesSubject({ spec, path, givenSettings: request.givenSettings, copies }, context);
+  if (options.dryRun === true) {
+    printCandidate(context, options, await candidateOf(subject, goal));
+    return;
+  }
   const folder = await openTuningFolder(resolve(context.cwd, options.out), spec.stack.name);
-  const tuning = await runTuning(context, options, { spec, folder, limitSeconds }, { subject, goal, steps });
-  await report(context, options, tuning, folder.path);
+  const tuning = await runTuning(
+    context,
+    options,
+    { spec, folder, limitSeconds },
+    { subject, goal, maxStallPercent, steps },
+  );
+  await saveTuning(tuning, folder.path);
+  await reportTuning(context, options, tuning, folder.path);
   context.exitWith(exitCode[tuning.verdict]);
+}
+
+/** Returns undefined for a goal in seconds. */
+function percentOf(maxStall = ''): number | undefined {
+  if (!maxStall.endsWith('%')) return undefined;
+  const percent = Number(maxStall.slice(0, -1));
+  if (percent > 0 && percent <= 100) return percent;
+  throw new UsageError(
+    `--max-stall must be more than 0% and at most 100%, not ${inQuotes(maxStall)}`,
+    'e.g. --max-stall 50%',
+  );
 }
 
 function rideOutOf(text: string | undefined): number | null {
@@ -140,7 +171,7 @@ function runTuning(
   context: CliContext,
   options: TuneOptions,
   { spec, folder, limitSeconds }: Place,
-  request: Pick<TuningRequest, 'subject' | 'goal' | 'steps'>,
+  request: Pick<TuningRequest, 'subject' | 'goal' | 'maxStallPercent' | 'steps'>,
 ): Promise<Tuning> {
   return withProgress(context, options, async (progress) => {
     await prepareHost(context, spec, progress);
@@ -151,9 +182,19 @@ function runTuning(
     const place = { home: spec.home, inWorkers: jobs > 1, keepsClusters: true, view };
     return await withRunner(context, place, async (runner) => {
       const { signal } = context;
-      const runs = openRuns({ runner, folder, jobs, limitSeconds, timeLeft, progress: view, signal });
+      const { rideOutSeconds } = request.goal;
+      const runs = openRuns({
+        runner,
+        folder,
+        jobs,
+        limitSeconds,
+        rideOutSeconds,
+        timeLeft,
+        progress: view,
+        signal,
+      });
       try {
-        const tuning = await tune({ ...request, runs, timeLeft });
+        const tuning = await tune({ ...request, runs, timeLeft, say: view.note });
         await runs.end({ isFinished: tuning.verdict !== 'unknown' });
         return tuning;
       } catch (error) {
@@ -163,29 +204,4 @@ function runTuning(
       }
     });
   });
-}
-
-async function report(
-  context: CliContext,
-  options: TuneOptions,
-  tuning: Tuning,
-  folder: string,
-): Promise<void> {
-  const patch = join(folder, 'tune.patch');
-  const page = join(folder, 'report.html');
-  const diff = tuning.instructions?.diff ?? '';
-  if (diff !== '') await replaceFile(patch, diff);
-  await replaceFile(join(folder, 'tuning.json'), `${JSON.stringify(tuning, null, 2)}\n`);
-  await replaceFile(page, renderTuningHtml(tuning));
-  if (options.json === true) {
-    printJson(context, { ...tuning, files: { patch: diff === '' ? null : patch, page } });
-    return;
-  }
-  printColoured(context, `${renderTuning(tuning, layoutOf(context, options))}\n`);
-  if (diff !== '') print(context, `Patch:  ${displayPath(context, patch)}   (git apply, or patch -p1)`);
-  const hasCommands = (tuning.instructions?.commands.length ?? 0) > 0;
-  print(
-    context,
-    `Report: ${displayPath(context, page)}${hasCommands ? '  (with the commands for the running cluster)' : ''}`,
-  );
 }

@@ -109,7 +109,7 @@ export function isNonRunEntry(path: string): boolean {
   const name = basename(path);
   return (
     ['index.jsonl', 'index.lock', 'baseline.json', 'nights', latestLink, 'runs.html'].includes(name) ||
-    /^(?:hunt|sweep)-\d|^series-\w+\.html$/.test(name)
+    /^(?:hunt|sweep|tune)-\d|^series-\w+\.html$/.test(name)
   );
 }
 

@@ -42,6 +42,11 @@ describe('what could be changed', () => {
     expect(listed(withRetries())).to.deep.equal([['--set deadtime=5', 4]]);
   });
 
+  it('keeps the detection if the user has named a pause that the cluster must ride out', () => {
+    const record = withRetries();
+    expect(listed({ ...record, settings: { ...record.settings, 'pause.seconds': 5 } })).to.deep.equal([]);
+  });
+
   for (const [settings, expected] of [
     [{ deadtime: 10, keepalive: 2 }, ['--set deadtime=5', 6]],
     [{ token: 3000 }, ['--set token=1500', 4]],

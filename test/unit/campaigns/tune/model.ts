@@ -22,7 +22,10 @@ const delay = 'power-nfs1.pcmk_delay_base';
 export interface World {
   set?: Settings;
   goal?: Partial<Goal>;
+  maxStallPercent?: number;
   subject?: Partial<Subject>;
+  /** Receives what the tuning says while it runs. */
+  said?: string[];
   flaws?: (changes: readonly Change[]) => Flaw[];
   /** When clients try again, unless portblock wakes them. */
   retries?: number[];
@@ -117,6 +120,8 @@ export async function tuneModel(tools: Tools, world: World): Promise<Tuning & { 
       { scenario: scenarioNamed('fencing-race'), role: 'cut' },
       { scenario: scenarioNamed('short-pause'), role: 'pause' },
     ],
+    maxStallPercent: world.maxStallPercent,
+    say: (text) => world.said?.push(text),
     runs,
     timeLeft: estimateTimeLeft(1),
   });

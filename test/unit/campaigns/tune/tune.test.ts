@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { CheckResult } from '../../../../lab/results/record.ts';
-import { Tuning, worstCrash } from '../../../../lab/results/tuning.ts';
+import { Tuning, worstCrash, type Goal } from '../../../../lab/results/tuning.ts';
 import { renderTuning, renderTuningHtml } from '../../../../reports/tuning/document.ts';
 import { expectGolden } from '../../../golden.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
@@ -62,6 +62,38 @@ describe('a tuning', function () {
     expect(changes.at(-1)?.risk).to.equal(
       'pauses of 1.7 to 2.7 s can now cause a split brain, because nothing fences',
     );
+  });
+
+  it('does not shorten the detection, nor offer that, while the audit finds no-fencing', async () => {
+    const tuning = await tuned({
+      goal: { rideOutSeconds: 1.7 },
+      flaws: () => [flaw('no-fencing', 'serious')],
+    });
+    expect(changesOf(tuning)).to.deep.equal(usual);
+    expect(tuning.offers.map(({ setting }) => setting?.name)).to.not.include('token');
+    expect(tuning.assumptions.join()).to.include('does not shorten the detection');
+  });
+
+  it('shortens the detection if a remedy brings fencing back', async () => {
+    const flaws: World['flaws'] = (changes) =>
+      changes.includes(remedy) ? [] : [flaw('no-fencing', 'serious')];
+    expect(changesOf(await tuned({ goal: { rideOutSeconds: 1.7 }, flaws }))).to.include('token=2150');
+  });
+
+  it("takes a percentage of today's longest stall as the goal", async () => {
+    const [half, most] = [await tuned({ maxStallPercent: 50 }), await tuned({ maxStallPercent: 70 })];
+    expect([half.goal.maxStallSeconds, half.verdict]).to.deep.equal([13.4, 'fail']);
+    expect([most.goal.maxStallSeconds, most.verdict]).to.deep.equal([18.7, 'pass']);
+  });
+
+  it('says after its first trial that no timer can reach the goal', async () => {
+    const saidWith = async (goal: Partial<Goal>) => {
+      const said: string[] = [];
+      await tuned({ goal, said });
+      return said.filter((text) => text.includes('out of reach')).join();
+    };
+    expect(await saidWith({ maxStallSeconds: 6 })).to.include('the detection needs 6.6 s');
+    expect(await saidWith({ maxStallSeconds: 6, rideOutSeconds: 1.7 })).to.equal('');
   });
 
   it('gives up no more than the goal needs', async () => {
@@ -169,6 +201,42 @@ describe('a tuning', function () {
     expect(changesOf(tuning)).to.deep.equal([remedy.change]);
   });
 
+  it('takes back the change that does the harm, not the likeliest one, and says so at once', async () => {
+    const twist: World['twist'] = (record, has) =>
+      record.scenario === 'fencing-race' && has(remedy) ? failing(record, 'no-failed-operation') : record;
+    const said: string[] = [];
+    const tuning = await tuned({ set: quickDevice, twist, said });
+    expect(changesOf(tuning)).to.deep.equal([portblock.change, shorterDelay]);
+    expect(said).to.deep.equal([
+      'left out: move the state: with it, and not without it, fencing-race failed no-failed-operation: it went wrong',
+    ]);
+  });
+
+  it('gives no patch if there is no time to find the change that does the harm', async () => {
+    const twist: World['twist'] = (record, has) => {
+      if (record.scenario !== 'fencing-race' || !has(remedy)) return record;
+      return has(portblock) ? failing(record, 'no-failed-operation') : undefined;
+    };
+    const tuning = await tuned({ twist });
+    expect([tuning.verdict, tuning.instructions, tuning.dropped]).to.deep.equal(['unknown', null, []]);
+    expect(tuning.reasons.join()).to.include('could not find out which one');
+  });
+
+  for (const [before, after, isWorse] of [
+    ['never-two-active', 'no-acknowledged-write-lost', false],
+    ['no-acknowledged-write-lost', 'replicas-identical', false],
+    ['service-returns', 'locks-kept', false],
+    ['no-acknowledged-write-lost', 'service-returns', true],
+    ['locks-kept', 'no-failed-operation', true],
+  ] as const)
+    it(`takes ${after} after ${before} for ${isWorse ? 'a' : 'no'} worse harm`, async () => {
+      const twist: World['twist'] = (record, has) => {
+        if (record.scenario !== 'fencing-race') return record;
+        return has(portblock) ? failing(failing(record, before), after) : failing(record, before);
+      };
+      expect(changesOf(await tuned({ twist }))).to.deep.equal(isWorse ? [remedy.change] : usual);
+    });
+
   it('has not reached its goal while a check fails that failed before', async () => {
     const twist: World['twist'] = (record) =>
       record.scenario === 'fencing-race' ? failing(record, 'never-two-active') : record;
@@ -176,6 +244,17 @@ describe('a tuning', function () {
     expect([tuning.verdict, changesOf(tuning)]).to.deep.equal(['fail', usual]);
     expect(tuning.reasons).to.deep.equal(['fencing-race fails never-two-active: it went wrong.']);
     expect((await tuned({ twist, subject: { acceptsSplitBrain: true } })).verdict).to.equal('pass');
+  });
+
+  it('does not hold the stall of an accepted split brain against the goal', async () => {
+    const twist: World['twist'] = (record) => {
+      if (record.scenario !== 'fencing-race') return record;
+      const windows = record.windows.map((window) => ({ ...window, stallSeconds: 117 }));
+      return failing({ ...record, windows }, 'never-two-active');
+    };
+    const world = { twist, goal: { maxStallSeconds: 20 } };
+    expect((await tuned(world)).reasons[0]).to.include('117 s in fencing-race');
+    expect((await tuned({ ...world, subject: { acceptsSplitBrain: true } })).verdict).to.equal('pass');
   });
 
   it('gives the first clause of a failed check as the reason, with its whole quote', async () => {
@@ -195,7 +274,16 @@ describe('a tuning', function () {
   it('tells what was reached, and what remains', async () => {
     const reached = await tuned({ set: quickDevice, goal: { rideOutSeconds: 1.7, maxStallSeconds: 14 } });
     const missed = await tuned({ goal: { maxStallSeconds: 10 }, flaws: () => [flaw('one-link', 'warning')] });
-    const texts = [reached, missed].map((each) => renderTuning(each, { colour: false, width: 100 }));
+    const unfinished = await tuned({
+      set: quickDevice,
+      twist: (record, has) => {
+        const isLate = has(remedy) && record.scenario !== 'power-cut';
+        return isLate || record.settings['power-nfs1.pcmk_delay_base'] === '3s' ? undefined : record;
+      },
+    });
+    const texts = [reached, missed, unfinished].map((each) =>
+      renderTuning(each, { colour: false, width: 100 }),
+    );
     expectGolden('tune/terminal.txt', texts.join('\n\n'));
   });
 

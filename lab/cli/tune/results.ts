@@ -1,0 +1,73 @@
+// Saves, reads and prints the result of a tuning.
+import { basename, dirname, join, resolve } from 'node:path';
+import { renderCandidate } from '../../../reports/tuning/candidate.ts';
+import { renderTuning, renderTuningHtml } from '../../../reports/tuning/document.ts';
+import { Tuning, type TuningCandidate } from '../../results/tuning.ts';
+import { UsageError } from '../../util/errors.ts';
+import { readJson } from '../../util/input/strict-schema.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
+import { replaceFile } from '../../util/files/files.ts';
+import { layoutOf, print, printColoured, printJson } from '../output.ts';
+import { displayPath } from '../results/print-run.ts';
+
+const tuningFile = 'tuning.json';
+const patchFile = 'tune.patch';
+
+export async function saveTuning(tuning: Tuning, folder: string): Promise<void> {
+  const diff = tuning.instructions?.diff ?? '';
+  if (diff !== '') await replaceFile(join(folder, patchFile), diff);
+  await replaceFile(join(folder, tuningFile), `${JSON.stringify(tuning, null, 2)}\n`);
+}
+
+/**
+ * @param asked a folder, which may be in the results folder, or its tuning.json
+ * @returns undefined if that is not a tuning
+ * @throws UsageError if the tuning has not ended, or its file is damaged
+ */
+export async function readTuning(
+  cwd: string,
+  results: string,
+  asked: string,
+): Promise<{ tuning: Tuning; folder: string } | undefined> {
+  const name = basename(asked) === tuningFile ? dirname(asked) : asked;
+  const folders = [resolve(results, name), resolve(cwd, name)];
+  for (const folder of folders) {
+    const tuning = await readJson(join(folder, tuningFile), Tuning);
+    if (tuning !== undefined) return { tuning, folder };
+  }
+  if (!/^tune-\d/.test(basename(name))) return undefined;
+  throw new UsageError(
+    `${asked} has no valid ${tuningFile}`,
+    'if the tuning was interrupted, the same lab tune command continues it',
+  );
+}
+
+/** Writes the page of a tuning, and prints its report. */
+export async function reportTuning(
+  context: CliContext,
+  options: GlobalOptions,
+  tuning: Tuning,
+  folder: string,
+): Promise<void> {
+  const { diff = '', commands = [] } = tuning.instructions ?? {};
+  const patch = diff === '' ? null : join(folder, patchFile);
+  const page = join(folder, 'report.html');
+  await replaceFile(page, renderTuningHtml(tuning));
+  if (options.json === true) {
+    printJson(context, { ...tuning, files: { patch, page } });
+    return;
+  }
+  printColoured(context, `${renderTuning(tuning, layoutOf(context, options))}\n`);
+  if (patch !== null) print(context, `Patch:  ${displayPath(context, patch)}   (git apply, or patch -p1)`);
+  const withCommands = commands.length > 0 ? '  (with the commands for the running cluster)' : '';
+  print(context, `Report: ${displayPath(context, page)}${withCommands}`);
+}
+
+export function printCandidate(
+  context: CliContext,
+  options: GlobalOptions,
+  candidate: TuningCandidate,
+): void {
+  if (options.json === true) printJson(context, candidate);
+  else printColoured(context, renderCandidate(candidate, layoutOf(context, options)));
+}
