@@ -118,7 +118,7 @@ export function openProjectLab(project: VagrantProject, known: KnownMachines): P
 
 const answersWithinMs = 120_000;
 
-/** The clock of a guest stands still in a snapshot. All clocks jump together, so that they stay in step. */
+/** A snapshot stops a guest's clock. All clocks are set at once, so that they stay in step. */
 export async function setClocks({ machines }: Lab, signal?: AbortSignal): Promise<void> {
   const limits = { timeoutMs: answersWithinMs, everyMs: 200, signal };
   await awaitAll(machines.map((machine) => untilTakesCommands(machine, machine.name, limits)));

@@ -9,7 +9,7 @@ import type { Played } from './project-stage.ts';
 
 const steppedClocks =
   "lab sets the guests' clocks forward after each snapshot and restore, and that alone can keep some software from recovering, " +
-  "such as Patroni 3.0. To rule it out, run 'vagrant reload', and cause the fault with 'lab inject'.";
+  "such as Patroni 3.0. To rule it out, run 'vagrant reload', and cause the fault with 'lab inject' (untried).";
 
 export function projectCautions(
   project: VagrantProject,
