@@ -29,7 +29,8 @@ const settings: readonly Setting[] = [
   secondsSetting(
     'watch.seconds',
     60,
-    'How long a fault lasts at least, and how long lab watches a server that has returned. It must exceed the time in which the cluster notices a fault.',
+    'How long a fault lasts at least, and how long lab watches a server that has returned. ' +
+      'It must exceed the time in which the cluster notices a fault.',
   ),
   secondsSetting('wait.seconds', 300, 'How long lab waits for blocked clients, and for the command healthy.'),
   secondsSetting(

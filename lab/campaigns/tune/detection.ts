@@ -65,7 +65,8 @@ export function detectionGainSeconds(cluster: Cluster, change: Change): number {
 }
 
 const unfenced =
-  'The audit finds no-fencing, so a false alarm can cause a split brain, and lab does not shorten the detection. Add a fence device, or accept that finding in lab.yaml.';
+  'The audit finds no-fencing, so a false alarm can cause a split brain, and lab does not shorten the detection. ' +
+  'Add a fence device, or accept that finding in lab.yaml.';
 
 /** Forbids a shorter detection for as long as the changes leave the cluster without fencing. */
 export async function withFencingRule(subject: Subject): Promise<Subject> {

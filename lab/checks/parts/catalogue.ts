@@ -99,7 +99,9 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
       'although a running server has current data and no fault except one of its fence device',
     unknownIf: "the servers' states were not recorded",
     judges: everyRunIfProblem,
-    note: 'It is left out if `served-when-owed` or `stall-within-budget` has already failed. `expect: outage` makes it pass. On a [Vagrant project](own-vagrant.md), `lab` cannot see who has current data, so any such outage fails.',
+    note:
+      'It is left out if `served-when-owed` or `stall-within-budget` has already failed. `expect: outage` makes it pass. ' +
+      'On a [Vagrant project](own-vagrant.md), `lab` cannot see who has current data, so any such outage fails.',
   },
   'no-kernel-crash': {
     question: 'Did every kernel survive?',

@@ -28,7 +28,8 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
-      'Stop a cluster. Its snapshot is kept, so that the next start takes only seconds. A half-built cluster is deleted. The machines of your own Vagrant project are only halted.',
+      'Stop a cluster. Its snapshot is kept, so that the next start takes only seconds. A half-built cluster is deleted. ' +
+        'The machines of your own Vagrant project are only halted.',
     )
     .argument('[lab]', 'name of the lab (default: --name, or the only lab)')
     .option('--all', 'stop all your labs, in every folder')

@@ -70,8 +70,9 @@ function listOf(text: string | undefined, flag: string): string[] | undefined {
 }
 
 /**
- * Opens the provider named by `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, or else that of the night's Vagrant project, or the best one
- * on this host. `time` is undefined if it is not known whether the machines will run in virtual time.
+ * Opens the provider named by `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, or else that of the night's
+ * Vagrant project, or the best one on this host.
+ * `time` is undefined if it is not known whether the machines will run in virtual time.
  */
 export async function nightProvider(
   context: CliContext,

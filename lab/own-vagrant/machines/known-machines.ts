@@ -106,7 +106,8 @@ export function ensurePrograms(
     if (missing.length > 0)
       throw new HostError(
         `${name} lacks ${missing.join(' and ')}, which ${what} needs`,
-        'let the Vagrantfile install the packages perl, nftables and iproute2; halts, power cuts, reboots, freezes and cut cables need none of them',
+        'let the Vagrantfile install the packages perl, nftables and iproute2; ' +
+          'halts, power cuts, reboots, freezes and cut cables need none of them',
       );
   }
 }

@@ -142,7 +142,8 @@ export function openProjectStage(parts: StageParts): OpenStage {
       const ms = msOf('resync');
       await stage.observe(ms);
       played.cautions.push(
-        `lab.yaml has no command healthy, so lab waited ${ms / 1000} s more before the second failure (resync.seconds). A resync may not have ended by then.`,
+        `lab.yaml has no command healthy, so lab waited ${ms / 1000} s more before the second failure (resync.seconds). ` +
+          'A resync may not have ended by then.',
       );
     },
   };

@@ -244,7 +244,11 @@ function withScenario(
   const atEnd = { healedMs: round(durationMs), healedAt: new Date().toISOString() };
   return {
     ...measured,
-    ...{ id, stack, provider, rerun, title },
+    id,
+    stack,
+    provider,
+    rerun,
+    title,
     scenario: scenario.name,
     accelerator: lab.accelerator,
     settings: { ...measured.settings, ...settings },

@@ -178,6 +178,9 @@ function measureRequestOf(
     maxStallSeconds,
     offlineSeconds,
     command: [],
-    ...{ forMs: undefined, rpoSeconds: undefined, name: undefined, note: undefined },
+    forMs: undefined,
+    rpoSeconds: undefined,
+    name: undefined,
+    note: undefined,
   };
 }
