@@ -34,7 +34,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const unfinished = await unfinishedLabs(home, options.name);
       for (const name of unfinished) printNote(context, `note: ${unfinishedNote(name)}`);
       const kind = unfinished.length === 0 ? 'lab' : 'finished lab';
+      const unchecked = [...health.keys()].filter((name) => health.get(name)?.length === 0);
+      for (const name of unchecked)
+        printNote(context, `note: ${name} was not checked, because its lab.yaml has no command healthy`);
       if ([...health.values()].flat().some((condition) => !condition.ok)) context.exitWith(exitCode.fail);
+      else if (unchecked.length > 0) context.exitWith(exitCode.unknown);
       else if (options.health === true && (isUnknown || health.size === 0)) {
         const why = isUnknown ? ' on labs whose state is unknown' : `, because no such ${kind} is running`;
         printNote(context, `note: no health check was run${why}`);
