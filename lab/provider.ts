@@ -13,6 +13,7 @@ import type { Topology } from './machines/topology.ts';
  * - `fabric`: observe and capture frames outside the guests. The fabric is the virtual switch that `lab`
  *   itself runs.
  * - `fence`: a server can ask the host to power another server off and on.
+ * - `mixed-systems`: the nodes of one lab can run different operating systems.
  */
 export const capabilities = [
   'power',
@@ -22,12 +23,13 @@ export const capabilities = [
   'network-rules',
   'fabric',
   'fence',
+  'mixed-systems',
 ] as const;
 export type Capability = (typeof capabilities)[number];
 
 export type ProviderName = 'qemu' | 'virtualbox' | 'libvirt';
 
-const vagrantCapabilities = capabilities.filter((each) => each !== 'fabric');
+const vagrantCapabilities = capabilities.filter((each) => each !== 'fabric' && each !== 'mixed-systems');
 
 export const providerCapabilities: Readonly<Record<ProviderName, ReadonlySet<Capability>>> = {
   qemu: new Set(capabilities),
@@ -47,6 +49,8 @@ export interface LabRequest {
   name: string;
   topology: Topology;
   platform: Platform;
+  /** The nodes that run another system than `platform`. This needs the capability `mixed-systems`. */
+  otherPlatforms?: Readonly<Record<string, Platform>> | undefined;
   /**
    * True if the lab is only needed for this command. In virtual time, such a lab stops soon after the command
    * ends or is killed.

@@ -212,7 +212,7 @@ interface StackSettings {
    * Returns the capabilities that the provider needs for these settings, each with the setting that requires
    * it.
    */
-  needs?(settings: Settings): readonly { capability: Capability; setting: string }[];
+  needs?(settings: Settings): readonly { capability: Capability; setting: string; hint?: string }[];
   /** The longest stall that passes, unless the user gives another limit for the run. */
   readonly maxStallSeconds?: number;
 }
@@ -226,6 +226,8 @@ interface StackSetup {
   topology(settings?: Settings): Topology;
   /** Returns the operating system of the nodes; without settings, the default one. */
   platform(settings?: Settings): Platform;
+  /** The servers that run another system than `platform`, as in the middle of an upgrade. */
+  readonly otherPlatforms?: Readonly<Record<string, Platform>>;
   /**
    * Returns the steps that build the cluster, without side effects. Each lab gets new `secrets`; a printed
    * plan gets placeholders.

@@ -1,6 +1,9 @@
 import { z } from 'zod';
 import { strictShape } from '../util/input/strict-schema.ts';
 
+const SystemName = z.enum(['debian-12', 'debian-13']);
+export type SystemName = z.infer<typeof SystemName>;
+
 /** The section `twin` in lab.yaml: settings that cannot be derived from the cluster's files. */
 export const TwinOptions = strictShape({
   address: z
@@ -15,10 +18,13 @@ export const TwinOptions = strictShape({
     .optional()
     .describe('Folder that NFS exports, if the files have no export'),
   system: z
-    .enum(['debian-12', 'debian-13'])
+    .union(
+      [SystemName, z.record(z.string(), SystemName)],
+      'expected debian-12 or debian-13, or one of them for each server, e.g. { nfs1: debian-12, nfs2: debian-13 }',
+    )
     .optional()
     .describe(
-      'Default: debian-13 if the files show Pacemaker 3 or need the resource agents of Debian 13, or else debian-12',
+      'debian-12, debian-13, or one for each server, e.g. { nfs1: debian-12, nfs2: debian-13 }. Default: the release of each server, if the files show both; debian-13 if they show Pacemaker 3 or need the resource agents of Debian 13, or else debian-12',
     ),
   clients: z
     .enum(['nfs', 'iscsi', 'smb', 'mariadb', 'postgresql', 'http', 'records', 'connect'])

@@ -22,7 +22,7 @@ import {
   suitsKvmChoice,
   type WantedMachines,
 } from './qemu/kept-machines.ts';
-import { machineSpec, type LabPlace, type Machines } from './qemu/place.ts';
+import { hasKernels, machineSpec, type LabPlace, type Machines } from './qemu/place.ts';
 import { endRuntime, prepareRuntime } from './qemu/runtime.ts';
 import { removeKilledBuilds } from '../util/files/cached-build.ts';
 import { continueLoaded, createOverlay, startMachine } from './qemu/machine.ts';
@@ -153,7 +153,7 @@ async function restore(
   const stored = await readMachines(options, request, { restores: true });
   const directory = snapshotDirectory(join(options.home, request.name), snapshot);
   if (stored === undefined || !existsSync(join(directory, 'complete'))) return undefined;
-  if (!existsSync(stored.kernel) || !suitsKvmChoice(stored.accelerator, options.time)) return undefined;
+  if (!hasKernels(stored) || !suitsKvmChoice(stored.accelerator, options.time)) return undefined;
   if (stored.accelerator.name === 'kvm') await ensureKvmOpens(request.name);
   if (stored.stateVersion !== (await savedStateFormat(stored.accelerator))) return undefined;
   const machines = await withPossibleFlushes(stored, options, progress);
@@ -211,7 +211,7 @@ async function startAll(place: LabPlace, signal: AbortSignal, start: () => Promi
 
 async function cloneFromBase(
   home: string,
-  { image, accelerator, bases }: Prepared,
+  { image, otherImages, accelerator, bases }: Prepared,
   request: LabRequest,
   progress: Progress,
   signal: AbortSignal,
@@ -223,10 +223,14 @@ async function cloneFromBase(
   const key = deriveKeyPair(image.privateKey, `lab ${request.name}`);
   const { nodes } = request.topology;
   const hostKeyOf = (node: string) => deriveKeyPair(image.privateKey, `${node} of ${request.name}`);
+  const otherBootFiles = [...otherImages].map(
+    ([node, { kernel, initrd }]) => [node, { kernel, initrd }] as const,
+  );
   const machines: Machines = {
     stateVersion: await savedStateFormat(accelerator),
     kernel: image.kernel,
     initrd: image.initrd,
+    ...(otherBootFiles.length > 0 && { otherBootFiles: Object.fromEntries(otherBootFiles) }),
     accelerator,
     privateKey: key.privateKey,
     publicKey: key.publicKey,

@@ -105,6 +105,8 @@ interface Remedies {
   addressWithoutData?: Advice;
   /** A file system refuses writes, and no health check notices that. */
   unnoticedReadOnly?: Advice;
+  /** A server cannot rejoin, because the others run an incompatible version. */
+  incompatibleVersion?: Advice;
   /** A stop or a health check hangs, and so delays the takeover. */
   hangingOperation?: Advice;
 }

@@ -27,6 +27,8 @@ export interface FaultTargets {
   fenceLevels?: (victim: string) => readonly FenceLevel[];
   /** How much longer than a virtual machine a server takes to boot. */
   bootDelayMs?: number;
+  /** Two servers that can run the service, if they have different releases of their system. */
+  midUpgrade?: { older: string; newer: string };
   /** The helper node that runs the quorum device. */
   quorumDevice?: string;
   /**

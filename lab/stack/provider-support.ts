@@ -11,6 +11,7 @@ const names: Readonly<Record<Capability, string>> = {
   'network-rules': 'network rules',
   fabric: 'frame capture',
   fence: 'fencing',
+  'mixed-systems': 'different systems in one cluster',
 };
 
 /**
@@ -31,12 +32,13 @@ export function ensureProviderSupports(
   stack: Pick<Stack, 'name' | 'needs'>,
   settings: Settings,
 ): void {
-  for (const { capability, setting } of stack.needs?.(settings) ?? []) {
+  for (const { capability, setting, hint } of stack.needs?.(settings) ?? []) {
     const reason = whyUnsupported(provider, [capability]);
     if (reason !== undefined)
       throw new HostError(
         `${reason}, which ${stack.name} needs for ${setting}`,
-        `choose another provider (see 'lab list providers') or another value (see '${settingsCommand(stack.name)}')`,
+        hint ??
+          `choose another provider (see 'lab list providers') or another value (see '${settingsCommand(stack.name)}')`,
       );
   }
 }

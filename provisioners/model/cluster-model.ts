@@ -64,6 +64,7 @@ export interface Manager extends ManagerFacts {
     | 'clearFailures'
     | 'daemons'
     | 'fences'
+    | 'midUpgrade'
     | 'fenceLevels'
     | 'quorumDevice'
     | 'sbd'

@@ -5,17 +5,14 @@ import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { collectHint } from '../../lab/own-cluster/input/no-configuration.ts';
 import { memoised } from '../../lab/util/memoised.ts';
-import { secretStandIn } from '../../lab/util/text/secrets.ts';
 import {
   exportsWithClientList,
   managerOf,
-  membersOf,
   isPromotable,
   resourcesOf,
 } from '../../lab/own-cluster/resources.ts';
-import { linesOf, valueOf, firstLineOf } from '../../lab/own-cluster/source.ts';
+import { valueOf, firstLineOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
-import { versionsOf, versionOf } from '../../lab/own-cluster/versions.ts';
 import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/data/keeps-data.ts';
 import { clusterFileSystems } from '../../lab/own-cluster/audit/storage.ts';
 import { withAddressAndExport } from './layout/address-and-export.ts';
@@ -25,14 +22,17 @@ import { NoTwinError, type Input } from './basics/input.ts';
 import { keepalivedManager } from './keepalived/manager.ts';
 import { layoutOf, layoutFor, type Layout } from './layout/layout.ts';
 import { topologyOf, clientsOf } from './machines/machines.ts';
-import type { ManagerDesign, TwinManager } from './layout/manager-design.ts';
+import type { ManagerDesign } from './layout/manager-design.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
 import {
   ensureStorageIsKnown,
   ensureStorageScriptsRun,
   withoutUnusedDrbd,
 } from './layout/storage-scripts.ts';
-import { systems, type System } from './basics/system.ts';
+import { ensureSystemsCanMix } from './layout/mixed-limits.ts';
+import { serversOf } from './layout/servers.ts';
+import { chooseSystems, isMixed } from './layout/systems.ts';
+import { addSystemCaveats } from './machines/system-caveats.ts';
 import { reportUnusedOptions } from './layout/unused-options.ts';
 import { keepsNoData } from './layout/helpers.ts';
 import { recordClientSetup, standInClientSetup, connectionClientSetup } from './services/request-clients.ts';
@@ -117,11 +117,13 @@ export function designOf(
       collectHint,
     );
   const changed = changedSettingsOf(unedited.configurations[0], values);
-  const base = { configuration, changed, options, mainFile, addCaveat, knownServices: twinServices };
-  const input = { ...base, system: systemFor(base) };
+  const input = { configuration, changed, options, mainFile, addCaveat, knownServices: twinServices };
   ensureStorageScriptsRun(input);
-  addSystemCaveats(input, managers[kind]);
-  const layout = layoutOf(cluster, input);
+  const servers = serversOf(cluster, input);
+  const systems = chooseSystems(input, servers);
+  if (isMixed(systems)) ensureSystemsCanMix(input);
+  addSystemCaveats(input, systems, managers[kind]);
+  const layout = layoutOf(input, servers, systems);
   reportUnusedOptions(layout, given.configurations[0]);
   const testedServices = usedServices(layout);
   const clients = testedServices.flatMap(({ clientSetup }) => clientSetup.clients);
@@ -161,59 +163,6 @@ function clientSetupOf(layout: Layout, clients: Client[]): ClientSetup {
   if (service !== undefined && resource !== undefined) return service.clientSetup(layout, clients, resource);
   if (protocol !== 'records') return connectionClientSetup(layout, clients, protocol === 'http');
   return (keepsNoData(layout.configuration) ? standInClientSetup : recordClientSetup)(layout, clients);
-}
-
-/** Chooses Debian 12, unless the user's files need newer software or come from Pacemaker 3. */
-function systemFor({ configuration, options, addCaveat }: Omit<Input, 'system'>): System {
-  // Look for a resource whose parameters Debian 12's agent rejects, but a later version (`since`) accepts.
-  const refusal = configuration.cib?.refusals.find(({ since }) => since !== undefined);
-  const [resource] = membersOf(configuration, refusal?.id ?? '');
-  if (refusal !== undefined && resource !== undefined) {
-    const need = `${refusal.id} needs ${resource.type} of resource-agents ${refusal.since ?? ''} or later`;
-    if (options.system === 'debian-12')
-      throw new NoTwinError(
-        resource.at,
-        `${need}; the older agent in Debian 12 rejects its configuration with '${refusal.message}'`,
-        'add the parameter that the agent asks for, or remove twin.system from lab.yaml to use Debian 13',
-      );
-    addCaveat(resource.at, `${need}, so the twin runs Debian 13.`);
-  }
-  const needsDebian13 = refusal !== undefined || parseInt(versionOf(configuration, 'Pacemaker') ?? '') >= 3;
-  return systems[options.system ?? (needsDebian13 ? 'debian-13' : 'debian-12')];
-}
-
-function addSystemCaveats(
-  { configuration, options, system, mainFile, addCaveat }: Input,
-  { software }: TwinManager,
-): void {
-  const { release, versions } = system;
-  const names = ['DRBD', ...software] as const;
-  const caveat =
-    options.debs === undefined && options.apt === undefined ? '' : ', unless your own packages replace them';
-  addCaveat(
-    mainFile,
-    `The twin runs Debian ${release} with ${names.map((name) => `${name} ${versions[name]}`).join(', ')}${caveat}.`,
-    'routine',
-  );
-  for (const { name, value, at } of versionsOf(configuration)) {
-    const isOtherGeneration = name !== 'system' && parseInt(value) !== parseInt(versions[name]);
-    const reliance = { what: `${name} ${versions[name]}`, instead: value, when: always };
-    if (value !== versions[name])
-      addCaveat(
-        at,
-        `Your ${name} is ${value}; the twin runs ${versions[name]}.`,
-        ...(isOtherGeneration ? [reliance] : []),
-      );
-  }
-  addCaveat(
-    mainFile,
-    'The cluster starts at every boot, and the servers have no firewall, SELinux or AppArmor of their own.',
-    'routine',
-    { what: 'a cluster manager that starts at boot', when: { causes: ['start-after-boot', 'no-server'] } },
-  );
-  const hasSecret = ({ text }: { text: string }): boolean => text.includes(secretStandIn);
-  const secret = configuration.sources.filter(hasSecret).flatMap(linesOf).find(hasSecret);
-  if (secret !== undefined) addCaveat(secret.at, 'Passwords and shared secrets are replaced.', 'routine');
 }
 
 /** Throws if twins cannot run this kind of cluster. */

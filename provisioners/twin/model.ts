@@ -3,7 +3,7 @@ import { kindOf, isBelow, type ResourceKind } from '../../lab/own-cluster/resour
 import { placeText, valueOf } from '../../lab/own-cluster/source.ts';
 import type { PhaseName } from '../../lab/results/phases.ts';
 import type { PhaseMarker, Settings } from '../../lab/stack.ts';
-import type { Daemon } from '../../lab/stack/fault-targets.ts';
+import type { Daemon, FaultTargets } from '../../lab/stack/fault-targets.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
 import type { ClusterModel, Manager, ServiceModel, Volume, ReplicaReader } from '../model/cluster-model.ts';
@@ -43,10 +43,13 @@ export function modelOf(design: Design, settings: Settings): ClusterModel {
  * Returns the model of the manager, with the server names in its events translated to the names that the lab
  * uses.
  */
-function managerOf({ manager, servers, topology }: Design, settings: Settings): Manager {
+function managerOf(design: Design, settings: Settings): Manager {
+  const { manager, servers, topology } = design;
+  const midUpgrade = midUpgradeOf(design);
   const model = withSlowBoot(manager.model(settings), settings);
   return {
     ...model,
+    targets: { ...model.targets, ...(midUpgrade && { midUpgrade }) },
     networks: { ...model.networks, ...(topology.serialLines && { serialLine: true }) },
     parse: (line) => {
       const event = model.parse(line);
@@ -56,6 +59,13 @@ function managerOf({ manager, servers, topology }: Design, settings: Settings): 
       return event === undefined || server === undefined ? event : { ...event, subject: server.node };
     },
   };
+}
+
+/** Returns an older and a newer server that can run the service, if there are both. One is the preferred server. */
+function midUpgradeOf({ systemGroups, storage, manager }: Design): FaultTargets['midUpgrade'] {
+  const candidates = [manager.preferred, ...storage.dataServers];
+  const [older, newer] = systemGroups.map(({ servers }) => candidates.find((each) => servers.includes(each)));
+  return older && newer && { older: older.node, newer: newer.node };
 }
 
 function volumesOf({ storage, networks, disagreements }: Design, settings: Settings): Volume[] {

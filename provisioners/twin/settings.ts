@@ -45,7 +45,7 @@ function ownSettingsOf(design: Design): Setting[] {
     withDefault(sizeSetting(usualDiskMib), usualDiskMib * volumes * (1 + databases)),
     withDefault(writeIntervalSetting, testedServices[0].clientSetup.records === undefined ? 100 : 250),
     agentsSetting(design),
-    correctionsSetting,
+    correctionsSetting(design),
   ];
 }
 

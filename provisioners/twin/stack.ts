@@ -11,6 +11,7 @@ import { designOf, type Design } from './design.ts';
 import { quotableScripts } from './machines/own-scripts.ts';
 import { citableLines, settingLines } from './cited-lines.ts';
 import { auditsOf, keptFindings, type AskTools } from './findings.ts';
+import { mixedPlatformsOf, platformWith } from './platforms.ts';
 import { assignmentsOf, settingsOf } from './settings.ts';
 import { editedTwinOf, type EditedTwin } from './edited-twin.ts';
 
@@ -45,7 +46,6 @@ export interface TwinRequest {
 export function twinOf(cluster: OwnCluster, { name, path, options, packages, askTools }: TwinRequest): Stack {
   const design = designOf(cluster, options, {}, () => undefined);
   const { manager, topology, storage } = design;
-  const { platform } = design.system;
   const clientSetups = design.testedServices.map(({ clientSetup }) => clientSetup);
   const disk =
     storage.resources.length > 0 ? 'DRBD' : storage.devices.length > 0 ? 'a shared disk' : 'no disk';
@@ -83,8 +83,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, ask
     settings,
     validate: (values) => twinWith(values).problems(),
     topology: () => topology,
-    platform:
-      packages === undefined ? platform : { ...platform, image: { ...platform.image, own: packages } },
+    platform: platformWith(design.system, packages),
     secretNames: ['authkeys'],
     plan: (values, secrets) => ({
       title,
@@ -104,6 +103,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, ask
   };
   return {
     ...stack,
+    ...mixedPlatformsOf(design, packages),
     audit: audits.run,
     ...(manager.live && { live: { ...manager.live, steps } }),
     scripts: () => quotableScripts(cluster.configurations.flatMap(({ sources }) => sources)),

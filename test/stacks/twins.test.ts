@@ -47,6 +47,24 @@ describe('a twin', () => {
     expect(observedIn(record)).to.include.members(['fence', 'serve', 'lun', 'unblock', 'reconnect']);
   });
 
+  it('with Debian 12 and 13 fails over both ways, and then loses its older Pacemaker [long]', async () => {
+    const system = 'twin: { system: { nfs1: debian-12, nfs2: debian-13 } }\n';
+    const record = await runOnce(
+      'mixed-versions',
+      folderWith({ ...filesOf('lost-locks'), 'lab.yaml': system }),
+    );
+    const { versions, windows, events } = record;
+    expect(['nfs1', 'nfs2'].map((node) => versions[node]?.['pacemaker']?.[0])).to.deep.equal(['2', '3']);
+    expect(windows.map(({ name }) => name)).to.include.members([
+      'there',
+      'back',
+      'newer failover',
+      'older failover',
+    ]);
+    expect(events.find(({ shows }) => shows === 'incompatible-with-dc')?.node).to.equal('nfs1');
+    expect(notPassed(record)).to.include('redundancy-restored').and.not.include('no-acknowledged-write-lost');
+  });
+
   it('in the spelling of DRBD 9 and Pacemaker 3.0.2 survives a crash', async () => {
     const record = await passes('hard-halt', folderWith(inNewerSpelling()));
     expect(observedIn(record)).to.include.members(['fence', 'promote', 'database']);

@@ -81,9 +81,7 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
     sameSettings(stored.settings, buildSettingsOf(spec.settings));
   const needed = {
     memoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
-    imageIsBuilt: isUnchanged
-      ? kernelOfCachedImage(cache) !== undefined
-      : await imageIsBuilt(cache, platformOf(spec.stack, spec.settings)),
+    imageIsBuilt: isUnchanged ? kernelOfCachedImage(cache) !== undefined : await areImagesBuilt(cache, spec),
   };
   // Versions are checked only for a new lab, because an existing lab has already worked with the installed
   // programs.
@@ -127,4 +125,13 @@ async function readyForVagrant(context: CliContext, { provider }: LabSpec): Prom
 export async function isRunning(spec: Pick<LabSpec, 'home' | 'name'>): Promise<boolean> {
   const labs = await listLabs(spec.home);
   return labs.some((lab) => lab.description.name === spec.name && lab.state === 'running');
+}
+
+async function areImagesBuilt(
+  cache: string,
+  { stack, settings }: Pick<LabSpec, 'stack' | 'settings'>,
+): Promise<boolean> {
+  const platforms = [platformOf(stack, settings), ...Object.values(stack.otherPlatforms ?? {})];
+  const built = await Promise.all(platforms.map((platform) => imageIsBuilt(cache, platform)));
+  return built.every(Boolean);
 }

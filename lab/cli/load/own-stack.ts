@@ -52,6 +52,7 @@ const StackShape = strictShape({
   needs: method.optional(),
   topology: method,
   platform: method,
+  otherPlatforms: z.record(z.string(), z.looseObject({})).optional(),
   plan: method,
   secretNames: z.array(nonEmptyText),
   live: strictShape({ accepts: method, steps: method }).optional(),

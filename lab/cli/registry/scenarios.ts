@@ -25,6 +25,7 @@ import { lossyReplication } from '../../../scenarios/lossy-replication.ts';
 import { maintenance } from '../../../scenarios/maintenance.ts';
 import { memoryPressureScenario } from '../../../scenarios/memory-pressure.ts';
 import { minorityCut } from '../../../scenarios/minority-cut.ts';
+import { mixedVersions } from '../../../scenarios/mixed-versions.ts';
 import { oneLinkCut } from '../../../scenarios/one-link-cut.ts';
 import { oneWayCut } from '../../../scenarios/one-way-cut.ts';
 import { plannedSwitchover } from '../../../scenarios/planned-switchover.ts';
@@ -97,6 +98,7 @@ export const scenarios: readonly Scenario[] = [
   largeFramesScenario,
   maintenance,
   rollingReboot,
+  mixedVersions,
   secondFailure,
 ];
 

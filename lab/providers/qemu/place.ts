@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { z } from 'zod';
 import { nodeNamed } from '../../machines/topology.ts';
 import { Accelerator, hardwareOf, macAddress, type MachineSpec } from './arguments.ts';
@@ -16,12 +17,21 @@ export const Machines = z.strictObject({
   stateVersion: z.string(),
   kernel: z.string(),
   initrd: z.string(),
+  /** The kernel and ram disk of each node that runs another system. */
+  otherBootFiles: z.record(z.string(), z.strictObject({ kernel: z.string(), initrd: z.string() })).optional(),
   accelerator: Accelerator,
   privateKey: z.string(),
   publicKey: z.string(),
   hostKeys: z.record(z.string(), z.string()),
 });
 export type Machines = z.infer<typeof Machines>;
+
+/** Returns false if an image that a node boots from has been removed from the cache. */
+export function hasKernels(machines: Machines): boolean {
+  return [machines, ...Object.values(machines.otherBootFiles ?? {})].every(({ kernel }) =>
+    existsSync(kernel),
+  );
+}
 
 /** A lab with its folders and machines. */
 export interface LabPlace extends LabRequest {
@@ -39,13 +49,14 @@ export function machineSpec(place: LabPlace, node: string): MachineSpec {
   const definition = nodeNamed(place.topology.nodes, node);
   const hardware = hardwareOf(definition, place.topology);
   const sockets = fabricSockets(runtime, node);
+  const { kernel, initrd } = machines.otherBootFiles?.[node] ?? machines;
   return {
     name: `${place.name}-${node}`,
     hardware,
     accelerator: machines.accelerator,
     files: {
-      kernel: machines.kernel,
-      initrd: machines.initrd,
+      kernel,
+      initrd,
       ...nodeFiles(place.state, node),
       ...machineSockets(runtime, node),
     },

@@ -12,6 +12,8 @@ import type { WantedMachines } from './kept-machines.ts';
 /** What the nodes of a new lab are cloned from. */
 export interface Prepared {
   image: Image;
+  /** The image of each node that runs another system. */
+  otherImages: ReadonlyMap<string, Image>;
   accelerator: Accelerator;
   /** The base machine of each node. */
   bases: ReadonlyMap<string, Base>;
@@ -25,6 +27,9 @@ export async function prepareClones(
   signal: AbortSignal,
 ): Promise<Prepared> {
   const image = await ensureImage(request.platform, progress, signal, packages);
+  const otherImages = new Map<string, Image>();
+  for (const [node, platform] of Object.entries(request.otherPlatforms ?? {}))
+    otherImages.set(node, await ensureImage(platform, progress, signal, packages));
   const accelerator = await progress.step('choose the accelerator', (inner) =>
     chooseAccelerator({ time, virtualTime }, image.kernel, inner, signal),
   );
@@ -32,9 +37,10 @@ export async function prepareClones(
   const bases = new Map<string, Base>();
   for (const node of request.topology.nodes) {
     const hardware = hardwareOf(node, request.topology);
-    bases.set(node.name, await ensureBase(image, hardware, accelerator, progress, signal));
+    const ownImage = otherImages.get(node.name) ?? image;
+    bases.set(node.name, await ensureBase(ownImage, hardware, accelerator, progress, signal));
   }
-  return { image, accelerator, bases };
+  return { image, otherImages, accelerator, bases };
 }
 
 export function ensureMemory(request: LabRequest): void {

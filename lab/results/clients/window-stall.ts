@@ -12,5 +12,6 @@ export function expectsNoTakeover({ phases }: Pick<Window, 'phases'>): boolean {
 
 /** Returns true for an automatic failback. A restart of heartbeat after a split brain does not count. */
 export function isFailback({ name, phases }: Window): boolean {
-  return ['failback', 'return'].includes(name) && !phases.some((phase) => phase.name === 'manager-restart');
+  const isReturn = name.endsWith('failback') || name === 'return';
+  return isReturn && !phases.some((phase) => phase.name === 'manager-restart');
 }

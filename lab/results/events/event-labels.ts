@@ -21,6 +21,7 @@ export type LogLabel =
   | 'fence-refused'
   | 'fencing-given-up'
   | 'heard-of-own-fencing'
+  | 'incompatible-with-dc'
   // Corosync
   | 'waits-for-all'
   | 'not-scheduled'

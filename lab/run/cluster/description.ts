@@ -12,6 +12,7 @@ export function labRequestOf(spec: LabSpec): LabRequest {
     name: spec.name,
     topology: spec.stack.topology(spec.settings),
     platform: platformOf(spec.stack, spec.settings),
+    otherPlatforms: spec.stack.otherPlatforms,
     isTemporary: spec.isTemporary,
   };
 }
@@ -36,11 +37,11 @@ export function descriptionOf(spec: LabSpec, snapshot: string | null): LabDescri
  * cluster.
  */
 export function buildHash(spec: LabSpec): string {
-  const { topology, platform } = labRequestOf(spec);
+  const { topology, platform, otherPlatforms = {} } = labRequestOf(spec);
   const secrets = Object.fromEntries(spec.stack.secretNames.map((name) => [name, name]));
   const { sections } = spec.stack.plan(frozenSettingsOf(spec), secrets);
   const steps = sections.flatMap(({ steps }) => steps.map((step) => ({ ...step, title: '', why: '' })));
-  return shortHash(JSON.stringify([steps, topology, platform]), 64);
+  return shortHash(JSON.stringify([steps, topology, platform, ...Object.entries(otherPlatforms)]), 64);
 }
 
 /** Returns true if the frozen cluster of a lab suits this request. Settings that can change live may differ. */

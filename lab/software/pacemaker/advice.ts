@@ -49,6 +49,11 @@ export const pacemakerRemedies = {
   unnoticedReadOnly: {
     change: 'The monitor of Filesystem only tests a write with OCF_CHECK_LEVEL=20.',
   },
+  incompatibleVersion: {
+    change:
+      'Once a newer Pacemaker is the DC, an older server cannot rejoin until you upgrade it. Keep a rolling upgrade short.',
+    source: 'Pacemaker Administration, "Upgrading a Pacemaker Cluster"',
+  },
   hangingOperation: {
     change: 'shorter timeouts of operations',
     reason: 'a stop or a monitor that hangs delays the takeover by its timeout',

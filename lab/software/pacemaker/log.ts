@@ -148,6 +148,7 @@ export const pacemakerWording = {
     ],
     'fencing-given-up': /Too many failures (?:\(\d+\) )?to fence (?<server>[^\s,]+)(?: \(\d+\))?, giving up/,
     'heard-of-own-fencing': /We were allegedly just fenced/,
+    'incompatible-with-dc': /Local feature set \(\S+\) is incompatible with DC's/,
   },
   topics: {
     fencing: /fence|stonith/i,

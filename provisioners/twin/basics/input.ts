@@ -3,7 +3,6 @@ import { placeText, type Place } from '../../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../../lab/own-cluster/twin-options.ts';
 import type { Reliance } from '../../../lab/results/cluster/twin-facts.ts';
 import { UsageError } from '../../../lab/util/errors.ts';
-import type { System } from './system.ts';
 import type { KnownService } from './known-service.ts';
 import type { ChangedSetting } from '../../../lab/own-cluster/patch/edits/setting-edits.ts';
 
@@ -15,7 +14,6 @@ export interface Input {
   configuration: Configuration;
   changed: readonly ChangedSetting[];
   options: TwinOptions;
-  system: System;
   /** The table `twinServices`. It is passed in, because its functions depend on the layout. */
   knownServices: readonly KnownService[];
   /** The file and line to cite in messages that concern no particular line. */

@@ -1,4 +1,4 @@
-import type { TwinOptions } from '../../../lab/own-cluster/twin-options.ts';
+import type { SystemName } from '../../../lab/own-cluster/twin-options.ts';
 import type { Software } from '../../../lab/own-cluster/versions.ts';
 import { newerTwinSystem, twinSystem, type TwinSystem } from '../../../lab/machines/platforms/twin-system.ts';
 
@@ -10,7 +10,7 @@ export interface System {
   databases: { mariadb: string; postgresql: string };
 }
 
-export const systems: Readonly<Record<NonNullable<TwinOptions['system']>, System>> = {
+export const systems: Readonly<Record<SystemName, System>> = {
   'debian-12': {
     release: 12,
     platform: twinSystem,

@@ -1,11 +1,11 @@
-import type { OwnCluster } from '../../../lab/own-cluster/cluster.ts';
 import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import { kindOf, movingWith, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../../lab/own-cluster/source.ts';
 import { NoTwinError, type Input } from '../basics/input.ts';
 import { isWithin } from '../basics/ipv4.ts';
 import { networksOf, type Networks } from './networks.ts';
-import { serversOf, type Servers } from './servers.ts';
+import type { Servers } from './servers.ts';
+import type { ChosenSystems } from './systems.ts';
 import { serviceTypeOf, type ServiceType } from './service-type.ts';
 import { storageOf, type Storage } from './storage.ts';
 import { disagreementsOf } from '../../../lab/own-cluster/patch/edits/tunables.ts';
@@ -23,7 +23,7 @@ export interface TwinService {
  * A twin's servers, networks, disks and services. `address` and `group` belong to the main service, unless
  * `layoutFor` chose another.
  */
-export interface Layout extends Input, TwinService {
+export interface Layout extends Input, ChosenSystems, TwinService {
   servers: Servers;
   /** The names of the servers in the lab. */
   nodes: string[];
@@ -38,9 +38,8 @@ export interface Layout extends Input, TwinService {
 /** The number of services is limited, because each additional service needs its own client machine. */
 const maxServices = 4;
 
-export function layoutOf(cluster: OwnCluster, input: Input): Layout {
+export function layoutOf(input: Input, servers: Servers, systems: ChosenSystems): Layout {
   const { configuration, addCaveat } = input;
-  const servers = serversOf(cluster, input);
   const address = serviceAddress(input);
   const group = movingWith(configuration, address);
   const first = { address, group, serviceType: serviceTypeOf(input, group, input.options, 0) };
@@ -65,7 +64,7 @@ export function layoutOf(cluster: OwnCluster, input: Input): Layout {
     configuration,
     servers.map((each) => each.configuration),
   );
-  return { ...input, ...first, servers, nodes, services, networks, storage, disagreements };
+  return { ...input, ...systems, ...first, servers, nodes, services, networks, storage, disagreements };
 }
 
 /** Returns a copy of the layout that describes `service` instead of the first service. */

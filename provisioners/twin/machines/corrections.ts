@@ -23,31 +23,41 @@ import {
   portalEdit,
 } from '../../../lab/own-cluster/patch/corrections/commands.ts';
 import type { Layout } from '../layout/layout.ts';
+import { isMixed, nodesOf } from '../layout/systems.ts';
 import { always } from '../basics/occasions.ts';
 import { implementationOf } from '../layout/iscsi-implementation.ts';
 import { portblockAgent } from '../../../lab/software/pacemaker/portblock.ts';
 
-export function agentsSetting({ configuration, system }: Layout): Setting {
+export function agentsSetting(layout: Layout): Setting {
+  const isUsersRelease = debianReleaseOf(layout.configuration) === layout.system.release;
   return {
     name: 'agents',
     description:
-      "Which agents and units the twin runs. corrected: Debian's, with fixes for known bugs. packaged: Debian's, unchanged; the default if your files come from the twin's release of Debian.",
-    defaults: { current: debianReleaseOf(configuration) === system.release ? 'packaged' : 'corrected' },
+      "Which agents and units the twin runs. corrected: Debian's, with fixes for known bugs. packaged: Debian's, unchanged; the default if your files come from the twin's release of Debian, or if its servers run different releases.",
+    defaults: { current: isUsersRelease || isMixed(layout) ? 'packaged' : 'corrected' },
     schema: oneOf('corrected', 'packaged'),
   };
 }
 
 const bugNames = Object.keys(packagedBugs) as BugName[];
 
-export const correctionsSetting: Setting = {
-  name: 'corrections',
-  description: `The bugs that the twin corrects although agents=packaged, joined with +: ${bugNames.join(', ')}.`,
-  defaults: { current: '' },
-  schema: z
-    .string()
-    .regex(new RegExp(`^(?:(?:${bugNames.join('|')})(?:\\+|$))+$`), `expected some of ${bugNames.join('+')}`),
-  isOptional: true,
-};
+/**
+ * With these bugs, nfsdcld logs in an endless loop after a planned move, and an emulated second takes half a minute.
+ * A mixed twin is there for such moves, so it corrects them by default.
+ */
+const floodingBugs = ['nfsAgent', 'nfsScript'] satisfies BugName[];
+
+export function correctionsSetting(layout: Layout): Setting {
+  const hasDefault = isMixed(layout) && resourcesOf(layout.configuration, 'nfs').length > 0;
+  const list = new RegExp(`^(?:none$|(?:${bugNames.join('|')})(?:\\+|$))+$`);
+  return {
+    name: 'corrections',
+    description: `The bugs that the twin corrects although agents=packaged, joined with +: ${bugNames.join(', ')}.`,
+    schema: z.string().regex(list, `expected none, or some of ${bugNames.join('+')}`),
+    defaults: { current: hasDefault ? floodingBugs.join('+') : '' },
+    isOptional: true,
+  };
+}
 
 /** Returns true if the twin corrects this bug. Without a bug, returns true if it corrects all. */
 export function correctsAgents(settings: Settings, bug?: PackagedBug): boolean {
@@ -150,7 +160,7 @@ const corrections: readonly Correction[] = [
 ];
 
 export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] {
-  const { configuration, nodes, system, addCaveat } = layout;
+  const { configuration, nodes, addCaveat } = layout;
   const nfsnotify = resourcesOf(configuration).find(({ type }) => type === 'nfsnotify');
   if (nfsnotify !== undefined)
     addCaveat(
@@ -162,11 +172,14 @@ export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] 
   if (copy !== undefined)
     addCaveat(copy.at, `${portblockAgent} is lab's corrected copy of portblock.`, 'routine');
   const ofBugs = corrections.flatMap(({ bug, neededAt, when, steps }) => {
-    const at = bug.releases.includes(system.release) ? neededAt(layout) : undefined;
+    const affected = layout.systemGroups.filter(({ system }) => bug.releases.includes(system.release));
+    const at = affected.length > 0 ? neededAt(layout) : undefined;
     if (at === undefined) return [];
     const { part, flaw } = bug;
     const isMet = bug.placeIn(configuration) !== undefined;
-    const original = `Debian ${system.release}'s ${part}`;
+    const releases = affected.map(({ system }) => system.release);
+    const original = `Debian ${releases.join(' and ')}'s ${part}`;
+    const correction = steps?.(affected.flatMap(nodesOf)) ?? [];
     if (!correctsAgents(settings, bug)) {
       const reliance: Reliance = { what: `${original}, which ${flaw}`, when, isHarsher: true };
       if (isMet)
@@ -177,17 +190,17 @@ export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] 
         );
       return [];
     }
-    if (!correctsAgents(settings)) {
-      addCaveat(at, `${part} is corrected, because it ${flaw}.`);
-      return steps?.(nodes) ?? [];
-    }
-    const mayHideBug = isMet && hasBug(configuration, bug) !== false;
-    addCaveat(
-      at,
-      `${part} is corrected, because it ${flaw}. If your servers run Debian ${system.release}, use --set agents=packaged to keep the bug.`,
-      ...(mayHideBug ? [{ what: `lab's correction of ${original}, which ${flaw}`, when }] : []),
-    );
-    return steps?.(nodes) ?? [];
+    const corrected = `${part} is corrected, because it ${flaw}.`;
+    const files = isMixed(layout) ? layout.servers.map((server) => server.configuration) : [configuration];
+    const mayHideBug = isMet && files.some((each) => hasBug(each, bug) !== false);
+    const reliances = mayHideBug ? [{ what: `lab's correction of ${original}, which ${flaw}`, when }] : [];
+    if (correctsAgents(settings)) {
+      const howToKeep = `If your servers run Debian ${releases.join(' or ')}, use --set agents=packaged to keep the bug.`;
+      addCaveat(at, `${corrected} ${howToKeep}`, ...reliances);
+    } else if (isMixed(layout))
+      addCaveat(at, `${corrected} Use --set corrections=none to keep the bug.`, ...reliances);
+    else addCaveat(at, corrected);
+    return correction;
   });
   return [...(copy === undefined ? [] : [portblockStep(nodes)]), ...ofBugs];
 }

@@ -1,18 +1,15 @@
-import { dirname } from 'node:path/posix';
 import { secondsOf, valueOf, placeText } from '../../../lab/own-cluster/source.ts';
 import { xmlOf, attribute, descendantsOf, type Element } from '../../../lab/util/xml/element.ts';
 import type { PlanStep, Hopeless } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { resourcesOf, startedBefore } from '../../../lab/own-cluster/resources.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { longestBanMs, pacemaker } from '../../parts/pacemaker/manager.ts';
 import { statusCommand } from '../../parts/pacemaker/pacemaker-status.ts';
 import { idleCommand, membersStep, noFailedStartCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
-import { startUnit } from '../machines/boot-script.ts';
 import { behaviourPath } from '../fencing/power-switch.ts';
 import { slowBootSteps } from '../fencing/slow-boot.ts';
 import { plainWord } from '../basics/input.ts';
@@ -29,6 +26,7 @@ import { monitorLimits } from './pause-limits.ts';
 import { loadCibSteps } from './load-cib.ts';
 import { preferenceOf, stickinessOf } from './preference.ts';
 import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
+import { startSteps } from './start-steps.ts';
 import { corosyncOf } from '../../../lab/own-cluster/nodes.ts';
 import { quorumDeviceOf, sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import type { HealthCheck } from '../../model/cluster-model.ts';
@@ -153,7 +151,6 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
   const quorumHelpers = networks.helpers.filter(({ job }) => job === 'quorum').map(({ name }) => name);
   const dataServers = storage.dataServers.map(({ node }) => node);
   const options = corosyncOf(configuration)?.options;
-  const units = `${quorumHelpers.length === 0 ? '' : 'corosync-qdevice.service '}pacemaker.service`;
   return [
     ...fenceAgentSteps(nodes),
     file(nodes, behaviourPath, behaviourFile(layout, settings)),
@@ -178,11 +175,7 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
     ...(storage.resources.length === 0
       ? []
       : [run(dataServers, 'Leave DRBD to Pacemaker', ['drbdadm down all'])]),
-    run(nodes, 'Start Pacemaker, now and at every boot', [
-      `mkdir -p ${shellQuote(dirname(valueOf(options, 'logging.logfile') ?? '/var/log/corosync/log'))}`,
-      `systemctl enable ${units}`,
-      startUnit(units),
-    ]),
+    ...startSteps(layout),
     ...quorumHelpers.map(() => wait(nodes, 'the servers to reach the quorum device', hasVoteCommand)),
     membersStep(nodes),
   ];

@@ -49,6 +49,9 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
   // There is no data disk, but SBD may still need a shared disk.
   if (isShared && storage.devices.length === 0)
     return { title: 'Shared disks', steps: shared.steps.length === 0 ? [] : diskSteps };
+  // A newer system may create a file system with features that the older one lacks.
+  const oldestFirst = layout.systemGroups.flatMap((group) => group.servers);
+  const creator = oldestFirst.find((server) => storage.dataServers.includes(server)) ?? servers[0];
   return {
     title: isShared ? 'Shared disks' : 'DRBD',
     text: `Your disks are links to files behind loop devices.${isShared ? '' : ' Both replicas start as zeroes, so they need no initial sync.'}`,
@@ -66,7 +69,7 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
       ]),
       ...(isShared ? [] : drbdSteps(layout)),
       run(
-        [servers[0].node],
+        [creator.node],
         'Create the file systems and the data of the services',
         [
           ...ifDrbd('drbdadm primary all'),

@@ -61,7 +61,7 @@ describe('lab list', () => {
       expect(rows[2]?.capabilities).to.include('link').and.not.include('fabric');
       const table = (await runLab(folder, ['list', 'providers'])).stdout;
       expect(table).to.match(/^virtualbox .*power, pause, link, snapshot, network-rules, fence$/m);
-      expect(table).to.match(/^qemu .*fence$/m);
+      expect(table).to.match(/^qemu .*fence, mixed-systems$/m);
     }));
 
   it('shows every setting with its unit and both defaults', () =>

@@ -14,9 +14,12 @@ import type { Scenario, Stage } from '../../../lab/scenario.ts';
 const scenarios = allScenarios.filter(({ name }) => name !== 'second-failure');
 const usual = { settings: {} } as const;
 
-/** The fake cluster runs heartbeat, which has no maintenance mode. */
-const targetsFor = ({ name }: Scenario): FaultTargets =>
-  name === 'maintenance' ? { ...fakeTargets, clusterService: 'pacemaker' } : fakeTargets;
+/** The fake cluster runs heartbeat, which has no maintenance mode, and has one system on both servers. */
+const otherTargets: Record<string, Partial<FaultTargets>> = {
+  maintenance: { clusterService: 'pacemaker' },
+  'mixed-versions': { midUpgrade: { older: 'nfs01', newer: 'nfs02' } },
+};
+const targetsFor = ({ name }: Scenario): FaultTargets => ({ ...fakeTargets, ...otherTargets[name] });
 
 const stageFor = (scenario: Scenario, overrides: Partial<Stage> = {}) =>
   fakeStage({ faultTargets: () => targetsFor(scenario), ...overrides });
@@ -108,7 +111,7 @@ describe('scenarios that make no sense', () => {
   const elsewhere = [
     ...['kill-corosync', 'hang-corosync', 'kill-pacemakerd', 'kill-apache', 'kill-tgtd'],
     ...['minority-cut', 'quorum-device-loss', 'one-link-cut', 'fence-device-fails', 'maintenance'],
-    'disk-hang',
+    ...['disk-hang', 'mixed-versions'],
   ];
 
   it('are those that need what the stack does not have', () => {
@@ -163,8 +166,8 @@ describe('scenarios that make no sense', () => {
         .map(({ name }) => name);
       const fenced = stack.faultTargets(settings).fences;
       const expected = fenced
-        ? /^(?:(?:kill|hang|minority|quorum|sbd|one-link)-|split-brain$)/
-        : /^(?:(?:kill|hang|minority|quorum|sbd|one-link|fence)-|fencing-race$|disk-hang$|maintenance$)/;
+        ? /^(?:(?:kill|hang|minority|mixed|quorum|sbd|one-link)-|split-brain$)/
+        : /^(?:(?:kill|hang|minority|mixed|quorum|sbd|one-link|fence)-|fencing-race$|disk-hang$|maintenance$)/;
       for (const name of names) expect(name, stack.name).to.match(expected);
     }
   });

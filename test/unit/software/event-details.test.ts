@@ -91,6 +91,9 @@ const lines: Record<LogLabel, [text: string, fields?: Details]> = {
     { server: 'elm' },
   ],
   'heard-of-own-fencing': ['pacemaker-controld: crit: We were allegedly just fenced by elm for elm!'],
+  'incompatible-with-dc': [
+    "pacemaker-controld: error: Local feature set (3.16.1) is incompatible with DC's (3.20.0)",
+  ],
   'waits-for-all': ['corosync: [VOTEQ ] Waiting for all cluster members. Current votes: 1 expected_votes: 2'],
   'script-failed': [
     'ResourceManager(default): ERROR: Return code 1 from /etc/ha.d/resource.d/Delay',

@@ -78,4 +78,9 @@ export const pacemakerDescribers: Describers = {
   }),
   'fencing-given-up': ({ server }) => ({ text: `Pacemaker gives up fencing ${server}`, category: 'trouble' }),
   'heard-of-own-fencing': stoppedItself((node) => `Pacemaker on ${node} hears of its own fencing, and exits`),
+  'incompatible-with-dc': (event) => ({
+    text: `Pacemaker on ${event.node} cannot rejoin and exits, because its version is incompatible with the DC's`,
+    category: 'serious',
+    quotes: [reasonOf(event)],
+  }),
 };

@@ -132,7 +132,7 @@ describe('the gallery of real failures', () => {
 
   for (const [name, expected] of Object.entries(causes))
     it(`${name}: ${expected.truth}`, () => {
-      const { shown = [], never = /$^/, phases } = expected;
+      const { shown = [], never = /$^/, phases, lines = 30 } = expected;
       const record = galleryRun(name);
       expect(mainOutage(record)?.causes.map(({ id }) => id) ?? []).to.deep.equal(expected.causes);
       expect([
@@ -147,7 +147,7 @@ describe('the gallery of real failures', () => {
 
       const terminal = renderTerminal(record, layout);
       for (const words of shown) expect(terminal.replace(/\s+/g, ' ')).to.contain(words);
-      expect(terminal.trimEnd().split('\n')).to.have.length.at.most(30);
+      expect(terminal.trimEnd().split('\n')).to.have.length.at.most(lines);
       const explained = record.windows.length === 0 ? '' : renderExplanation(record, layout);
       for (const text of [terminal, explained])
         expect(text.replace(/\s+/g, ' '))
