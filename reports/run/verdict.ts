@@ -1,5 +1,6 @@
 import { toleratedProblemsOf } from '../../lab/results/cluster/health.ts';
 import { unreadReplicas, whyUnchecked } from '../../lab/results/clients/missing-writes.ts';
+import { isTrial } from '../../lab/results/is-trial.ts';
 import { isOwnClient } from '../../lab/results/clients/own-client.ts';
 import { hasUntestedLocks, longestLockWait } from '../../lab/results/clients/lock-wait.ts';
 import {
@@ -241,8 +242,12 @@ function neverWroteSentence(clients: readonly ClientResult[]): string {
   return `${listed(silent)} could not write at all.`;
 }
 
+const trialSentence =
+  'This run was a trial of a tuning: lab ended it early, measured only the stall, and read no data back.';
+
 /** Says why lost writes may have gone undetected; empty if all acknowledged writes were read back. */
 function uncheckedSentence(record: RunRecord): string {
+  if (isTrial(record)) return trialSentence;
   if (record.clients.length > 0 && record.clients.every(({ name }) => isOwnClient(name))) return '';
   if (onlyConnects(record)) return 'These clients only send requests; no data was checked.';
   const clients = record.clients.filter((client) => client.acknowledged > 0 && writesData(client, record));

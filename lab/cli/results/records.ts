@@ -11,6 +11,9 @@ import { latestLink } from '../../store/latest-link.ts';
 import { readRecordFile } from '../../store/record-files.ts';
 import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
+import { isTrial } from '../../results/is-trial.ts';
+import { trialChecks } from '../../run/stage/trial.ts';
+import type { Check } from '../../check.ts';
 import { judgeRun } from '../../run/record/judge-run.ts';
 import { scenarios } from '../registry/scenarios.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
@@ -118,13 +121,16 @@ export function isNonRunEntry(path: string): boolean {
  * keep their results.
  */
 export function judgedAgain(record: RunRecord): RunRecord {
-  const checks =
-    record.measurement === undefined
-      ? scenarios.find(({ name }) => name === record.scenario)?.checks
-      : measurementChecks(record);
+  const checks = checksOf(record);
   // These say that the run exceeded the event limit, or ended early. They cannot be recomputed from the
   // record, so copy them.
   const copied = ['events-kept', 'ran-to-end'];
   const storedResults = checks && record.checks.filter(({ name }) => copied.includes(name));
   return judgeRun(record, checks, storedResults);
+}
+
+function checksOf(record: RunRecord): readonly Check[] | undefined {
+  if (record.measurement !== undefined) return measurementChecks(record);
+  if (isTrial(record)) return trialChecks;
+  return scenarios.find(({ name }) => name === record.scenario)?.checks;
 }

@@ -1,14 +1,17 @@
 import { measurementSound } from '../../checks/measurement-sound.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
 
+/** A trial says only whether its stall was measured soundly. */
+export const trialChecks = [measurementSound];
+
 /**
  * Returns the part of a scenario up to the end of its first window, e.g. the takeover without the return of the
- * dead server. Its check says only whether the stall was measured soundly.
+ * dead server.
  */
 export function trialOf(scenario: Scenario): Scenario {
   return {
     ...scenario,
-    checks: [measurementSound],
+    checks: trialChecks,
     run: async (stage) => {
       const ended = new Error('the trial has ended');
       const window: Stage['window'] = async (request, during) => {

@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect } from 'chai';
+import { judgedAgain } from '../../../../lab/cli/results/records.ts';
+import { isTrial } from '../../../../lab/results/is-trial.ts';
+import type { RunRecord } from '../../../../lab/results/record.ts';
+import { recordOf } from '../../../../lab/store/read-record.ts';
+import { verdictSentences } from '../../../../reports/run/verdict.ts';
+import { galleryRun } from '../../../fixtures/gallery.ts';
+import { causes } from '../../../fixtures/gallery/causes.ts';
+
+const text = gunzipSync(readFileSync(new URL('../../../fixtures/trial.json.gz', import.meta.url))).toString();
+/** A real trial of power-cut, which ended while the server had no power. It has lost a lock. */
+const trial = recordOf(JSON.parse(text), 'trial');
+
+const failedChecks = ({ checks }: RunRecord): string[] =>
+  checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
+
+describe('the report of a trial', () => {
+  it('does not fail it for its early end, and says what it is', () => {
+    const record = judgedAgain({ ...trial, locks: null });
+    expect(record.verdict).to.equal('unknown');
+    expect(verdictSentences(record)[0]).to.include('a trial of a tuning');
+  });
+
+  it('fails it for harm that it has seen', () => {
+    expect(failedChecks(judgedAgain(trial))).to.deep.equal(['locks-kept']);
+  });
+
+  it('still fails a whole run that ends like that', () => {
+    const record = judgedAgain({ ...trial, files: ['nodes/nfs1/console.log'] });
+    expect(failedChecks(record)).to.include('faults-proven');
+    expect(verdictSentences(record).join(' ')).not.to.include('trial');
+  });
+
+  it('takes no broken run, and no run of the gallery, for a trial', () => {
+    expect(isTrial({ ...trial, broken: 'nfs2 ended unexpectedly' })).to.equal(false);
+    expect(Object.keys(causes).filter((name) => isTrial(galleryRun(name)))).to.deep.equal([]);
+  }).timeout('2m');
+});
