@@ -109,6 +109,8 @@ export interface Stage {
   readonly bothActive: (options?: { timeoutMs?: number }) => Promise<void>;
   /** Runs an operator's command on a node. @throws CommandError */
   readonly runCommand: (command: OperatorCommand) => Promise<void>;
+  /** Returns what a command prints on a node. It should change nothing, and is not recorded. @throws CommandError */
+  readonly read: (node: string, command: string) => Promise<string>;
   /**
    * Repeats a command on a node until its output matches a pattern. Returns the output, and adds it to the
    * record.

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { distinctBy } from '../util/distinct-by.ts';
 import { highest } from './figures.ts';
 import { CheckResult, Verdict } from './record.ts';
+import { ChangePlan } from './change-plan.ts';
 
 /** What a tuning keeps of a run. */
 export const Outcome = z.strictObject({
@@ -65,29 +66,57 @@ const ChosenChange = DescribedChange.extend({
 });
 export type ChosenChange = z.infer<typeof ChosenChange>;
 
-export const OperatorStep = z.strictObject({
-  /** E.g. `one server` or `every server`. */
-  on: z.string(),
-  command: z.string(),
-  restarts: z.string().nullable(),
-  why: z.string().optional(),
-});
-export type OperatorStep = z.infer<typeof OperatorStep>;
-
 /** How the user makes the changes. */
 export const Instructions = z.strictObject({
   /** A unified diff of the user's files; empty for a built-in stack. */
   diff: z.string(),
-  /** What must be done on the user's system first. */
-  needs: z.array(OperatorStep),
-  /** The commands for the running cluster. */
-  commands: z.array(OperatorStep),
+  ...ChangePlan.shape,
   /** The arguments of `--set` that the changed cluster needs besides its files. */
   set: z.array(z.string()),
   /** Changes that the diff lacks. */
   unpatched: z.array(z.strictObject({ change: z.string(), why: z.string() })),
 });
 export type Instructions = z.infer<typeof Instructions>;
+
+/** What the clients of the twin saw while a stage was made or undone. */
+export const StageCost = z.strictObject({
+  stage: z.int(),
+  stallSeconds: z.number(),
+  /** How many writes or requests failed. */
+  errors: z.int(),
+  /** `untested` without NFS, or if the lock was lost earlier in the run. */
+  locks: z.enum(['kept', 'lost', 'untested']),
+});
+export type StageCost = z.infer<typeof StageCost>;
+
+/** The runs in which the twin has run the scripts of the plan. A run is null if it was not made. */
+export const Rehearsal = z.strictObject({
+  /** `fail` if the plan does not work, and `unknown` if a run is missing or has no verdict. */
+  verdict: Verdict,
+  /** Why the verdict is not `pass`. */
+  problem: z.string().nullable(),
+  /** True if the twin has run every step, so that the proof started from the changed twin. */
+  isWhole: z.boolean(),
+  apply: Outcome.nullable(),
+  /** Shows that the changed twin runs as it does after a reboot. */
+  reboot: Outcome.nullable(),
+  /** Takes the stages back, and then crashes the active server. */
+  undo: Outcome.nullable(),
+  costs: z.array(StageCost),
+  undoCosts: z.array(StageCost),
+});
+export type Rehearsal = z.infer<typeof Rehearsal>;
+
+/** What a cluster without fencing would gain with a fence device. It is not in the patch. */
+export const FenceTrial = z.strictObject({
+  /** The changes that came with the device. */
+  changes: z.array(DescribedChange),
+  /** The cut between the servers; null if there was no time for it. */
+  cut: Outcome.nullable(),
+  /** A trial of a crash. */
+  crash: Outcome.nullable(),
+});
+export type FenceTrial = z.infer<typeof FenceTrial>;
 
 export const Flaw = z.strictObject({
   id: z.string(),
@@ -108,7 +137,7 @@ export type Goal = z.infer<typeof Goal>;
 
 /** The contents of tuning.json, and the output of `lab tune --json`. */
 export const Tuning = z.strictObject({
-  schema: z.literal(1),
+  schema: z.literal(2),
   stack: z.string(),
   /** The user's files; null for a stack that is not a twin. */
   path: z.string().nullable(),
@@ -122,6 +151,12 @@ export const Tuning = z.strictObject({
   changes: z.array(ChosenChange),
   /** null if nothing is to be changed, or if the changes are not proven. */
   instructions: Instructions.nullable(),
+  /** null if there is no plan to rehearse. */
+  rehearsal: Rehearsal.nullable(),
+  /** How much longer the service took to start after a crash with the changes, timers apart; null if not measured. */
+  startCostSeconds: z.number().nullable(),
+  /** null unless the audit finds no-fencing, and the cluster manager can fence. */
+  withFencing: FenceTrial.nullable(),
   /** Changes that were tried, and left out. */
   dropped: z.array(DescribedChange.extend({ why: z.string() })),
   /** Changes that give something up, or that a twin cannot prove. They are not in the patch. */
@@ -160,4 +195,9 @@ export function worstCrash(proof: readonly Comparison[], side: Side): Outcome | 
 export function failedChecks(outcomes: readonly Outcome[]): CheckResult[] {
   const failed = outcomes.flatMap(({ checks }) => checks).filter(({ verdict }) => verdict === 'fail');
   return distinctBy(failed, ({ name }) => name);
+}
+
+/** Returns the plan of a tuning if it gets scripts. That of an old tuning has no undo, and gets none. */
+export function runnablePlan({ instructions }: Tuning): ChangePlan | undefined {
+  return instructions === null || instructions.undo.commands.length === 0 ? undefined : instructions;
 }

@@ -29,6 +29,8 @@ import { delayFirstFault, drawFaultDelay, type Repeat } from './stage/fault-dela
 import { playScenario } from './stage/play-scenario.ts';
 import { openStage } from './stage/stage.ts';
 import { trialOf } from './stage/trial.ts';
+import { freezeChanged } from './cluster/up.ts';
+import { saltTokens } from '../util/ids/lab-token.ts';
 
 export interface RunOptions extends SaveOptions {
   /** Earlier runs, to predict the stalls of this one. Runs that are not comparable are ignored. */
@@ -48,6 +50,8 @@ export interface RunOptions extends SaveOptions {
   breakpoint?: { atMs: number; pause: () => Promise<unknown> };
   /** Ends the run with its first window. Nothing is read back, so the run measures only that stall. */
   isTrial?: boolean;
+  /** Freezes the lab under this name at the end, unless the scenario has ended early. */
+  freezeAs?: string;
   clients?: ClientPrograms;
   signal: AbortSignal;
 }
@@ -89,7 +93,7 @@ export async function runOnce(spec: LabSpec, whole: Scenario, options: RunOption
   await using captures = options.capture === true ? await openCaptureFolder(outDirectory) : undefined;
   await options.onRestored?.();
   await markDirty(labFolder, scenario.name);
-  const isChanged = !isTrial && hasLiveSettings(spec);
+  const isChanged = !isTrial && (hasLiveSettings(spec) || spec.snapshot !== undefined);
   const healthy = isChanged
     ? await progress.step('inspect the changed cluster', () =>
         inspectWithFiles(inspectedClusterOf(spec, lab), signal),
@@ -97,6 +101,7 @@ export async function runOnce(spec: LabSpec, whole: Scenario, options: RunOption
     : readHealthyInspection(labFolder);
 
   // 3. Start the clock of the run, the monitors on the servers, and the writers on the clients.
+  saltTokens(spec.snapshot?.name);
   const journal = startJournal();
   if (breakpoint !== undefined)
     labClock.after(breakpoint.atMs, () => void hostWork(lock.release().then(breakpoint.pause)));
@@ -124,6 +129,9 @@ export async function runOnce(spec: LabSpec, whole: Scenario, options: RunOption
   const outages = played.opened?.inspector.inspections ?? [];
   if (outages.length > 0 || hasFailure(journal.events))
     for (const [path, text] of await collectApplicationLogs(lab, signal, healthy?.logs)) logs.set(path, text);
+
+  const isWhole = abort === undefined && journal.events.every(({ kind }) => kind !== 'not-recovered');
+  if (options.freezeAs !== undefined && isWhole) await freezeChanged(lab, options.freezeAs, progress, signal);
 
   // 6. Put the facts on one clock, and save them before anything is explained.
   const material: RunMaterial = {

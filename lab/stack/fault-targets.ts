@@ -106,6 +106,8 @@ export interface OperatorCommand {
   /** A description, e.g. "nfs01 goes standby". */
   title: string;
   command: string;
+  /** Its standard input, which the record does not keep. */
+  input?: string;
   timeoutMs?: number;
   /** If true, an exit status other than 0 is ignored. */
   mayFail?: boolean | undefined;

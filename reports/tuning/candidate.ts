@@ -1,14 +1,15 @@
-import type { OperatorStep, TuningCandidate } from '../../lab/results/tuning.ts';
+import type { TuningCandidate } from '../../lab/results/tuning.ts';
 import type { Content } from '../document/model.ts';
 import { changeText, gainText } from './words.ts';
 import { head, line, listing, paragraph, paragraphs, section } from '../document/blocks.ts';
-import { lackingChanges, stepText } from './instructions.ts';
+import { lackingChanges } from './instructions.ts';
 import { setOptions } from '../run/advice-words.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import { tableOf } from '../document/table.ts';
 import { terminalText } from '../document/terminal.ts';
 import type { Layout } from '../document/terminal/text.ts';
 import { verdictBadge } from '../document/text.ts';
+import { untriedPlan } from './plan.ts';
 
 /** The output of `lab tune --dry-run`. */
 export function renderCandidate(candidate: TuningCandidate, layout: Layout): string {
@@ -16,7 +17,7 @@ export function renderCandidate(candidate: TuningCandidate, layout: Layout): str
 }
 
 function candidateDocument({ stack, path, changes, instructions, assumptions }: TuningCandidate): Content {
-  const { diff, needs, commands, set } = instructions;
+  const { diff, set } = instructions;
   const changeTable = tableOf({ label: 'Changes', look: 'stacked' }, changes, [
     [{ head: 'change' }, changeText],
     [{ head: 'is meant to gain' }, (each) => (each.purpose === 'stall' ? 'time' : gainText(each))],
@@ -32,15 +33,9 @@ function candidateDocument({ stack, path, changes, instructions, assumptions }: 
       ),
     }),
     section([], changeTable),
-    section('Untried: do this first', needs.map(stepBlocks)),
     diff !== '' && section('Untried patch', listing('diff', diff.trimEnd().split(/\r?\n/))),
-    section('Untried commands for the running cluster', commands.map(stepBlocks)),
+    untriedPlan(instructions),
     path === null && set.length > 0 && line(`Untried settings: ${setOptions(set)}`),
     section([], [lackingChanges(instructions), paragraphs(assumptions)]),
   ];
-}
-
-/** In a terminal, a listing keeps its lines only outside a list. */
-function stepBlocks(step: OperatorStep, n: number): Content {
-  return [paragraph([`${n + 1}. `, stepText(step)]), listing('command', step.command.split('\n'))];
 }

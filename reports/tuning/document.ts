@@ -36,6 +36,8 @@ import {
   provenSentences,
   scenarioText,
   verdictWord,
+  priceText,
+  stallText,
 } from './words.ts';
 
 export function renderTuning(tuning: Tuning, layout: Layout): string {
@@ -45,7 +47,11 @@ export function renderTuning(tuning: Tuning, layout: Layout): string {
 const style = `
 main td .note,main th .note,main li .note{display:block}
 main tbody th{white-space:normal}
-main li{margin-top:.5rem}`;
+main li{margin-top:.5rem}
+main pre{white-space:pre-wrap;overflow-wrap:anywhere}
+.step{break-inside:avoid;margin-top:1rem}
+.step p{margin:.3rem 0}
+.step pre{margin:.2rem 0}`;
 
 export function renderTuningHtml(tuning: Tuning): string {
   return pageText(tuningDocument(tuning), {
@@ -71,11 +77,12 @@ function tuningDocument(tuning: Tuning): Content {
     changeSection(tuning),
     proofSection(tuning),
     except('terminal', [crashPhaseSection(tuning), cautions]),
-    instructionSections(tuning),
+    fencingSection(tuning),
     section('Left out', list(dropped, { marker: 'dash' }), { id: 'dropped' }),
     section('The audit still finds', list(flaws, { marker: 'dash' }), { id: 'flaws' }),
     remainingSections(tuning),
     only('terminal', cautions),
+    instructionSections(tuning),
     settingsSection(tuning),
   ];
 }
@@ -89,6 +96,7 @@ function tuningHead(tuning: Tuning): Content {
     content: [
       reasons.map((reason) => paragraph(reason, { look: 'bad' })),
       verdict === 'unknown' &&
+        tuning.rehearsal?.verdict !== 'fail' &&
         only('terminal', paragraph('The same command continues, and repeats what has no result.')),
       paragraphs(provenSentences(tuning)),
       circumstances([
@@ -103,14 +111,15 @@ function tuningHead(tuning: Tuning): Content {
 
 const reasonOf = ({ reason }: DescribedChange): Text => only('page', soft(reason && asSentence(reason)));
 
-function changeSection({ changes, verdict }: Tuning): Content {
+function changeSection(tuning: Tuning): Content {
+  const { changes, verdict } = tuning;
   if (changes.length === 0) return [];
   const changeTable = tableOf({ label: 'Changes', look: 'stacked' }, changes, [
     [{ head: titleCase('change') }, (each) => [changeText(each), reasonOf(each)]],
     [{ head: titleCase('gains') }, gainText],
     [
       { head: titleCase('you give up'), wraps: true },
-      ({ risk, source }) => [risk ?? 'nothing', only('page', soft(source && `Source: ${source}`))],
+      (each) => [priceText(each, tuning), only('page', soft(each.source && `Source: ${each.source}`))],
     ],
   ]);
   const howToRead = note(
@@ -132,6 +141,28 @@ function proofSection(tuning: Tuning): Content {
     'Each figure is the longest stall of any client. The linked crash has all checks. Three more come at different moments between two heartbeats, and end when the clients write again.',
   );
   return section(except('terminal', 'Proof'), [proofTable, only('page', howToRead)], { id: 'proof' });
+}
+
+function fencingSection({ withFencing, proof }: Tuning): Content {
+  if (withFencing === null) return [];
+  const rows = (['crash', 'cut'] as const).flatMap((role) => {
+    const [comparison, fenced] = [proof.find((each) => each.role === role), withFencing[role]];
+    if (comparison === undefined) return [];
+    // Both sides of the crash are trials at the same moment.
+    const unfenced = comparison.after.slice(0, 1);
+    return { scenario: comparison.scenario, unfenced, fenced: fenced === null ? [] : [fenced] };
+  });
+  const cell = (outcomes: readonly Outcome[]): Text =>
+    outcomes.some(({ isTrial }) => isTrial)
+      ? (stallText(outcomes[0]) ?? outcomeText(outcomes))
+      : outcomeCell(outcomes);
+  const gains = tableOf('With a fence device', rows, [
+    [{ head: titleCase('scenario') }, ({ scenario }) => scenario],
+    [{ head: titleCase('without') }, ({ unfenced }) => cell(unfenced)],
+    [{ head: titleCase('with'), wraps: true }, ({ fenced }) => cell(fenced)],
+  ]);
+  const tried = `Tried once each, on top of the changes, and not in the patch: ${withFencing.changes.map(changeText).join('; ')}. The device was the lab's power switch.`;
+  return section('What a fence device would buy', [gains, paragraph(tried)], { id: 'fencing' });
 }
 
 function outcomeCell(outcomes: readonly Outcome[]): Text {

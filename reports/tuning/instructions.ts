@@ -1,29 +1,24 @@
-import type { Instructions, OperatorStep, Tuning } from '../../lab/results/tuning.ts';
-import { counted } from '../../lab/util/text/counted.ts';
+import type { Instructions, Tuning } from '../../lab/results/tuning.ts';
 import { asSentence } from '../../lab/util/text/sentence.ts';
-import { group, line, list, listing, paragraph, paragraphs, section } from '../document/blocks.ts';
+import { group, line, listing, paragraph, paragraphs, section } from '../document/blocks.ts';
 import { except, only } from '../document/formats.ts';
-import type { Content, Text } from '../document/model.ts';
-import { code, fileLink, strong, styled } from '../document/text.ts';
+import type { Content } from '../document/model.ts';
+import { code, fileLink } from '../document/text.ts';
 import { setOptions } from '../run/advice-words.ts';
+import { planSections } from './plan.ts';
 
 /** How to apply a tuning. A terminal only says what the patch alone does not do. */
-export function instructionSections({ instructions }: Tuning): Content {
+export function instructionSections(tuning: Tuning): Content {
+  const { instructions } = tuning;
   if (instructions === null) return [];
-  const { needs, commands } = instructions;
-  const steps = `Before the patch, your servers need ${counted(needs.length, 'step')}, which the report lists.`;
   const lacking = lackingChanges(instructions);
   return [
-    only(
-      'terminal',
-      group([needs.length > 0 && paragraph(`${steps} The cluster may not start otherwise.`), lacking]),
-    ),
+    only('terminal', group(lacking)),
     except('terminal', [
-      section('Do this first', stepList(needs), { id: 'needs' }),
       patchSection(instructions),
       section('Changes that the patch lacks', lacking, { id: 'unpatched' }),
-      section('Commands for the running cluster', stepList(commands), { id: 'commands' }),
     ]),
+    planSections(tuning),
   ];
 }
 
@@ -35,22 +30,10 @@ function patchSection({ diff, set }: Instructions): Content {
   if (diff === '') return [];
   const howToApply = paragraph([
     ['Apply ', fileLink('tune.patch', 'tune.patch'), ' in the folder of your files, '],
-    ['with ', code('git apply'), ' or ', code('patch -p1'), '.'],
+    ['with ', code('git apply'), ' or ', code('patch -p1'), '. It changes no server.'],
     set.length > 0 && [' The twin of the patched files also needs ', code(setOptions(set)), '.'],
   ]);
   return section('Patch', [howToApply, listing('diff', diff.split(/\r?\n/))], { id: 'patch' });
-}
-
-export function stepText({ on, restarts, why }: OperatorStep): Text {
-  return [
-    [strong(`On ${on}.`), ' ', why && `${why} `],
-    restarts === null ? 'This restarts nothing.' : styled('bad', `This restarts ${restarts}.`),
-  ];
-}
-
-function stepList(steps: readonly OperatorStep[]): Content {
-  const items = steps.map((step) => [stepText(step), listing('command', step.command.split('\n'))]);
-  return list(items, { marker: 'number' });
 }
 
 /** A built-in stack has no files to patch. */

@@ -22,7 +22,7 @@ export function verdictWord({ verdict, goal }: Tuning): string {
   return words[verdict];
 }
 
-function stallText(outcome: Outcome | undefined): string | undefined {
+export function stallText(outcome: Outcome | undefined): string | undefined {
   if (typeof outcome?.stallSeconds !== 'number') return undefined;
   return `${outcome.isOpen ? 'over ' : ''}${shortSeconds(outcome.stallSeconds)}`;
 }
@@ -36,7 +36,8 @@ export function headlineOf({ verdict, proof, changes }: Tuning): string {
 }
 
 /** Says what the runs with the changes have shown, and which pause the cluster rides out. */
-export function provenSentences({ verdict, proof, pause, changes, path, goal }: Tuning): string[] {
+export function provenSentences(tuning: Tuning): string[] {
+  const { verdict, proof, pause, changes, path, goal, rehearsal } = tuning;
   if (verdict === 'unknown') return partialSentences(proof);
   const checks = proof.flatMap(({ after }) => after).flatMap((outcome) => outcome.checks);
   const hasPassed = (name: string): boolean => {
@@ -49,8 +50,9 @@ export function provenSentences({ verdict, proof, pause, changes, path, goal }: 
     ...(hasPassed('locks-kept') && hasTestedLocks ? ['no lost locks'] : []),
     ...(hasPassed('no-false-alarm') ? [`no takeover for a pause of ${pause.triedSeconds} s`] : []),
   ];
-  const subject =
-    changes.length === 0 ? 'as it is' : path === null ? 'with the new settings' : 'on the patched files';
+  const ofFiles =
+    rehearsal?.isWhole === true ? 'on the twin that the plan has changed' : 'on the patched files';
+  const subject = changes.length === 0 ? 'as it is' : path === null ? 'with the new settings' : ofFiles;
   const earlier =
     pause.afterSeconds === pause.beforeSeconds ? 'as before' : `instead of ${pause.beforeSeconds} s`;
   return [
@@ -90,6 +92,17 @@ export function gainText({ purpose, finding, gainSeconds }: ChosenChange): strin
   if (purpose === 'flaw') return finding === null ? 'safety' : `removes ${finding}`;
   if (purpose === 'pause') return 'a longer pause';
   return gainSeconds === null ? 'time, with the others' : shortSeconds(gainSeconds);
+}
+
+/** A smaller figure may be due to chance. */
+const notableCostSeconds = 0.5;
+
+/** Says what the user gives up for a change. What the remedies cost in time is known only for all together. */
+export function priceText({ risk, purpose }: ChosenChange, { startCostSeconds, changes }: Tuning): string {
+  const isSlower = purpose === 'flaw' && startCostSeconds !== null && startCostSeconds >= notableCostSeconds;
+  if (!isSlower) return risk ?? 'nothing';
+  const cost = `${changes.length > 1 ? 'with all changes, ' : ''}the service takes ${shortSeconds(startCostSeconds)} longer to start`;
+  return risk === null ? cost : `${risk}; ${cost}`;
 }
 
 export function scenarioText({ scenario, role, runs }: Comparison, { pause }: Tuning): string {

@@ -5,11 +5,12 @@ import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { wakeClients } from '../../lab/own-cluster/patch/portblock.ts';
 import { filesOf, tools } from '../own-clusters/files.ts';
-import { patched } from '../unit/own-cluster/patch/patched.ts';
+import { patched, ownSteps } from '../unit/own-cluster/patch/patched.ts';
 import { clusterOf } from '../unit/provisioners/twin/planned-twin.ts';
 import type { Suite } from './packaged-system.ts';
 import { rootOf, withServers, type Servers } from './servers.ts';
 import { portblockCopyCommands } from '../../lab/software/pacemaker/portblock.ts';
+import { ofStage } from '../../lab/results/change-plan.ts';
 
 const address = '192.0.2.50';
 const mountPoint = '/srv/nfs';
@@ -35,7 +36,8 @@ async function recipeOfPatch(): Promise<Recipe> {
   const { configurations } = await clusterOf(await tools(), patch.files);
   const [block, unblock] = resourcesOf(configurations[0], 'portblock');
   if (block === undefined || unblock === undefined) expect.fail('the patch has no portblock');
-  return { block, unblock, needs: patch.needs.map(({ command }) => command) };
+  const first = ownSteps(ofStage((await patch.plan()).commands, 1));
+  return { block, unblock, needs: first.map(({ command }) => command) };
 }
 
 /** Answers each connection with the server's number, and keeps it open. */

@@ -84,6 +84,7 @@ export function fakeStage(changes: Partial<Stage> = {}): { stage: Stage; calls: 
     runCommand: async ({ node, command }) => {
       await call('order')(node, command);
     },
+    read: () => Promise.resolve(''),
     see: async ({ node, prints }) => {
       await call('see')([node].flat().join(' '), String(prints));
       return '';

@@ -37,16 +37,20 @@ describe('a tuning of examples/keepalived with a slow advert_int', () => {
     expect(stdout).to.match(/\+ +advert_int 1$/m);
   });
 
-  it('writes a patch that applies, and that shortens the stall', async () => {
+  it('rehearses its plan, and writes a patch that applies, and that shortens the stall', async () => {
     const small = ['--set', 'drbd.size=32', '--set', 'probe.intervalMs=500'];
     const goal = ['--ride-out', '1.5', '--max-stall', '80%'];
     const { status, stdout, stderr } = await lab('tune', folder, ...goal, '--json', ...small);
     expect(status, stderr.slice(-3000) + stdout.slice(0, 1000)).to.equal(0);
-    const { files: written, ...json } = JSON.parse(stdout) as { files: { patch: string } };
-    const { changes, proof } = Tuning.parse(json);
+    const { files: written, ...json } = JSON.parse(stdout) as { files: { patch: string; apply: string } };
+    const { changes, proof, rehearsal } = Tuning.parse(json);
     expect(changes.map(({ set }) => set)).to.deep.equal([['advert_int=1']]);
     const stallOf = (side: Side) => worstCrash(proof, side)?.stallSeconds ?? NaN;
     expect(stallOf('after')).to.be.below(stallOf('before') - 3);
+    expect(rehearsal).to.include({ verdict: 'pass', isWhole: true });
+    for (const costs of [rehearsal?.costs, rehearsal?.undoCosts])
+      expect(costs?.map(({ stallSeconds }) => stallSeconds < 1)).to.deep.equal([true]);
+    expect(readFileSync(written.apply, 'utf8')).to.include('systemctl reload keepalived');
 
     expect(readFileSync(join(folder, 'keepalived.conf'), 'utf8')).to.equal(files['keepalived.conf']);
     await execa('git', ['apply', written.patch], { cwd: folder });

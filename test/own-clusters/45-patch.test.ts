@@ -2,11 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
-import { xmlOf } from '../../lab/util/xml/element.ts';
+import { xmlOf, type Element } from '../../lab/util/xml/element.ts';
 import { inSandbox } from '../../lab/own-cluster/tools/sandbox.ts';
-import { correctionCommands } from '../../lab/own-cluster/patch/corrections/commands.ts';
 import type { FileChange } from '../../lab/own-cluster/patch/change.ts';
-import { dopdNeeds } from '../../lab/own-cluster/patch/dopd.ts';
 import {
   awkwardFiles,
   inCrm,
@@ -15,9 +13,17 @@ import {
   recipes,
   withoutGroup,
 } from '../unit/own-cluster/patch/clusters.ts';
-import { allChanges, audited, filesIn, patched, setting } from '../unit/own-cluster/patch/patched.ts';
+import {
+  allChanges,
+  audited,
+  filesIn,
+  ownSteps,
+  patched,
+  setting,
+} from '../unit/own-cluster/patch/patched.ts';
 import { clusterOf } from '../unit/provisioners/twin/planned-twin.ts';
 import { edited, filesOf, folderWith, published, sandbox, tools, type Files } from './files.ts';
+import { ofStage, type OperatorStep } from '../../lab/results/change-plan.ts';
 
 const { signal } = new AbortController();
 const program = (name: string): string =>
@@ -70,14 +76,16 @@ async function meaningOf(files: Files): Promise<unknown> {
   };
 }
 
-async function expectCommandsMatch(files: Files, changes: FileChange[]): Promise<void> {
-  const patch = await patched(await tools(), files, ...changes);
-  const commands = patch.commands.filter(({ command }) => /^(?:crm|pcs|cibadmin)/.test(command));
-  const configuration = patch.cluster.configurations[0].cib?.configuration ?? expect.fail('no CIB');
-  const request = {
-    configuration: xmlOf(configuration),
-    commands: commands.map(({ command }) => command),
-  };
+/** Runs Pacemaker's commands among these steps. The check of each must fail before it, and succeed afterwards. */
+async function simulated(configuration: Element | undefined, steps: readonly OperatorStep[]) {
+  // The simulated cluster has no daemons to wait for, or to clean up.
+  const commands = steps
+    .filter(({ command }) => /^(?:crm|pcs|cibadmin)/.test(command) && !/--refresh|--cleanup/.test(command))
+    .map(({ command, check }) => {
+      const [isDone] = (check ?? '').split(' &&\n');
+      return `! { ${isDone}; } || exit 1\n${command.replace('crm_resource --wait', '')}\n${isDone}`;
+    });
+  const request = { configuration: xmlOf(configuration ?? expect.fail('no CIB')), commands };
   const output = await inSandbox(
     await sandbox(),
     ['python3', '-c', simulation],
@@ -86,11 +94,29 @@ async function expectCommandsMatch(files: Files, changes: FileChange[]): Promise
   );
   const { error, stopped, xml } = JSON.parse(output) as { error: string; stopped: string[]; xml: string };
   expect(error).to.equal('');
-  expect(await meaningOf({ 'cib.xml': `<cib>${xml}</cib>` })).to.deep.equal(await meaningOf(patch.files));
-  const announced = commands.flatMap(
-    ({ restarts }) => restarts?.replace('only the fence device ', '').split(', ') ?? [],
+  return { stopped, meaning: await meaningOf({ 'cib.xml': `<cib>${xml}</cib>` }) };
+}
+
+async function expectCommandsMatch(files: Files, changes: FileChange[]): Promise<void> {
+  const patch = await patched(await tools(), files, ...changes);
+  const plan = await patch.plan();
+  const commands = ownSteps(plan.commands);
+  const undo = plan.stages
+    .toReversed()
+    .flatMap(({ number }) => ownSteps(ofStage(plan.undo.commands, number)));
+  const configuration = patch.cluster.configurations[0].cib?.configuration;
+  const { stopped, meaning } = await simulated(configuration, commands);
+  expect(meaning).to.deep.equal(await meaningOf(patch.files));
+  expect((await simulated(configuration, [...commands, ...undo])).meaning).to.deep.equal(
+    await meaningOf(files),
   );
-  expect([...new Set(stopped)]).to.have.members(announced);
+  const announced = new Set(
+    commands
+      .filter(({ title }) => title.includes('maintenance'))
+      .flatMap(({ restarts }) => restarts?.split(', ') ?? []),
+  );
+  // A fence device restarts for a new parameter, which no client notices.
+  expect([...new Set(stopped)].filter((id) => id !== 'power')).to.have.members([...announced]);
 }
 
 describe('a patch', () => {
@@ -147,12 +173,4 @@ describe('a patch', () => {
       expect(patch.unpatched).to.deep.equal([]);
       expect(await problemsIn(patch.files)).to.have.members(others);
     });
-
-  it('has corrections that the shell can parse', () => {
-    const scripts = [
-      ...Object.values(correctionCommands).map(({ command }) => command()),
-      ...dopdNeeds.map(({ command }) => command),
-    ];
-    for (const input of scripts) expect(execFileSync('sh', ['-n'], { input, encoding: 'utf8' })).to.equal('');
-  });
 });

@@ -12,6 +12,7 @@ export const mayImport: Readonly<Record<string, string>> = {
     'lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack',
   'lab/scenario.ts':
     'lab/check.ts lab/fault.ts lab/stack/plans lab/project-scenario.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/results/state',
+  'lab/rehearsed-plan.ts': 'lab/scenario.ts',
   'lab/project-scenario.ts': 'lab/fault.ts lab/machines lab/results lab/stack',
   'lab/fault.ts': 'lab/provider.ts lab/results',
   'lab/check.ts': 'lab/results lab/util',
@@ -42,6 +43,7 @@ export const mayImport: Readonly<Record<string, string>> = {
   'lab/own-cluster/audit': 'lab/own-cluster lab/util',
   'lab/own-cluster/patch':
     'lab/own-cluster lab/own-cluster/audit lab/results lab/software lab/stack.ts lab/stack/plans lab/util',
+  'lab/own-cluster/change-plan': 'lab/own-cluster lab/own-cluster/patch lab/results lab/software lab/util',
 
   // what the package exports
   'index.ts':
@@ -53,7 +55,8 @@ export const mayImport: Readonly<Record<string, string>> = {
     'lab/own-cluster/audit lab/own-cluster/patch lab/own-cluster lab/software ' +
     'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   scenarios:
-    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/machines lab/project-scenario.ts lab/scenario.ts lab/software lab/stack lab/results/state lab/util',
+    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/machines lab/project-scenario.ts lab/scenario.ts lab/software lab/stack lab/results/state lab/util ' +
+    'lab/own-cluster/change-plan lab/rehearsed-plan.ts',
   'lab/faults': 'lab/machines/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
   'lab/checks': 'lab/check.ts lab/explain lab/results lab/results/state lab/util',
   'lab/run/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
@@ -99,7 +102,7 @@ export const mayImport: Readonly<Record<string, string>> = {
     'lab/util provisioners',
   'lab/campaigns/workers':
     'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/cluster lab/run/inspection ' +
-    'lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/stack.ts lab/util',
+    'lab/run/record lab/run/stage lab/rehearsed-plan.ts lab/scenario.ts lab/stack lab/stack.ts lab/util',
   'lab/campaigns/scheduler': 'lab/util',
   'lab/campaigns':
     'lab/campaigns/scheduler lab/results lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/util',
@@ -108,7 +111,7 @@ export const mayImport: Readonly<Record<string, string>> = {
     'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/project-scenario.ts lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
   'lab/campaigns/tune':
     'lab/advice lab/campaigns/scheduler lab/campaigns/workers lab/check.ts lab/checks lab/own-cluster lab/results lab/run/cluster ' +
-    'lab/run/observe lab/run/record lab/scenario.ts lab/software lab/stack lab/stack.ts lab/store lab/util',
+    'lab/run/observe lab/run/record lab/rehearsed-plan.ts lab/scenario.ts lab/software lab/stack lab/stack.ts lab/store lab/util',
   'lab/store': 'lab/results lab/software lab/util',
   'lab/campaigns/nightly/regressions': 'lab/results lab/store lab/util',
   'lab/campaigns/nightly':
@@ -122,7 +125,7 @@ export const mayImport: Readonly<Record<string, string>> = {
  * files of the folder that are in none of them are at the place of `*`, or else below all.
  */
 const layers: Readonly<Record<string, string>> = {
-  'lab/own-cluster': 'tools shell formats input read audit patch',
+  'lab/own-cluster': 'tools shell formats input read audit patch change-plan',
   'lab/own-cluster/patch': 'edits *',
   'provisioners/twin': 'basics layout machines storage fencing services heartbeat keepalived pacemaker *',
 };

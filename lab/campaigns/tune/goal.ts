@@ -1,5 +1,5 @@
 // The goal for the stall: where it comes from, and whether it can be reached.
-import { worstOutcome, type Goal, type Outcome } from '../../results/tuning.ts';
+import { worstOutcome, type Goal, type Outcome, type Comparison } from '../../results/tuning.ts';
 import { shortSeconds, sum } from '../../results/figures.ts';
 
 /** Returns a percentage of the longest stall of these runs; null if they have none. */
@@ -29,4 +29,21 @@ export function whyOutOfReach(
     `the goal of ${maxStallSeconds} s is out of reach: the detection needs ${shortSeconds(detection)}, and the start of ` +
     `the service ${shortSeconds(work)}; lab continues, and looks for the best safe patch`
   );
+}
+
+/** The start of the service itself. A remedy may slow it down, e.g. if the server then has more to recover. */
+const startPhases = workPhases.filter((name) => name !== 'decide');
+
+/** Returns how much longer the service takes to start after a crash, on average; null if that was not measured. */
+export function startCostOf(proof: readonly Comparison[]): number | null {
+  const { before = [], after = [] } = proof.find(({ role }) => role === 'crash') ?? {};
+  const [old, fresh] = [before, after].map((outcomes) => {
+    const starts = outcomes
+      .filter(({ phases, isOpen }) => phases.length > 0 && !isOpen)
+      .map(({ phases }) =>
+        sum(phases.flatMap(({ name, seconds }) => (startPhases.includes(name) ? seconds : []))),
+      );
+    return starts.length === 0 ? undefined : sum(starts) / starts.length;
+  });
+  return old === undefined || fresh === undefined ? null : Math.round(10 * (fresh - old)) / 10;
 }

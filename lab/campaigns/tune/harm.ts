@@ -12,7 +12,11 @@ const graveHarms = new Map([
 const harmOf = ({ name }: { name: string }): string => graveHarms.get(name) ?? name;
 
 /** Says what harm the changes have added in a scenario; undefined if there is none, or nothing to compare. */
-export function newHarmIn({ scenario, before, after }: Comparison): string | undefined {
+export function newHarmIn({
+  scenario,
+  before,
+  after,
+}: Pick<Comparison, 'scenario' | 'before' | 'after'>): string | undefined {
   if (!before.some(({ broken }) => broken === null)) return undefined;
   const failedStart = after.find(({ cameUp }) => !cameUp);
   if (failedStart !== undefined) return failedStart.broken ?? '';

@@ -1,9 +1,9 @@
 import type { Comparison, Side } from '../../results/tuning.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
 import type { Scenario } from '../../scenario.ts';
 import { withAssignments } from '../../stack/settings.ts';
-import type { Measured, Runs } from './runs.ts';
+import { startOf, type Measured, type Runs } from './runs.ts';
 import { crashMoments } from './trials.ts';
+import type { Variant } from './subject.ts';
 
 export interface ProofStep {
   scenario: Scenario;
@@ -27,8 +27,9 @@ export function measureSide(
   runs: Runs,
   { steps, pauseSeconds }: ProofPlan,
   side: Side,
-  spec: LabSpec,
+  variant: Variant,
 ): Promise<ProofSide> {
+  const { spec, after } = startOf(variant);
   const paused = { ...spec, settings: withAssignments(spec, [`pause.seconds=${pauseSeconds}`]) };
   const measureStep = async (step: ProofStep): Promise<Measured[]> => {
     const { scenario, role } = step;
@@ -36,6 +37,7 @@ export function measureSide(
       runs.measure({
         title: `${side}: ${scenario.name}${trialAt === undefined ? '' : `, moment ${n + 1}`}`,
         spec: role === 'pause' ? paused : spec,
+        after,
         scenario,
         trialAt,
       }),

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { RunRecord } from '../../results/record.ts';
 import { failedChecks, type Outcome } from '../../results/tuning.ts';
@@ -17,6 +18,9 @@ import { outcomeOf } from './outcome.ts';
 import { whyTooShort, type TimeLeft } from './time-left.ts';
 import { trialsFolder, type TuningFolder } from './tuning-folder.ts';
 import { shortSeconds } from '../../results/figures.ts';
+import { rehearsedPlans } from '../../rehearsed-plan.ts';
+import type { Route, Variant } from './subject.ts';
+import type { Settings } from '../../stack.ts';
 
 export interface RunRequest {
   title: string;
@@ -24,6 +28,25 @@ export interface RunRequest {
   scenario: Scenario;
   /** Makes the run a trial, whose fault comes after this share of the interval between two heartbeats. */
   trialAt?: number | undefined;
+  /**
+   * Starts the run from the twin that a change plan has changed, and which then has these settings.
+   */
+  after?: { route: Route; settings: Settings } | undefined;
+  /** True for the run that makes such a twin. */
+  freezes?: boolean;
+}
+
+export function applyRequest({ spec, apply }: Route): RunRequest {
+  return { title: 'rehearse the plan', spec, scenario: apply, freezes: true };
+}
+
+/** Returns where the runs of a variant start. */
+export function startOf({ spec, route }: Variant): Pick<RunRequest, 'spec' | 'after'> {
+  return { spec, after: route?.isWhole === true ? { route, settings: spec.settings } : undefined };
+}
+
+export function hasFrozen({ record }: Measured): boolean {
+  return record.broken === null && record.events.every(({ kind }) => kind !== 'not-recovered');
 }
 
 export interface Measured {
@@ -98,7 +121,8 @@ export function openRuns(options: RunsOptions): Runs {
     signal,
   });
 
-  const recallOrRun = async (task: Task): Promise<Measured | undefined> => {
+  /** @param origin the run from whose snapshot this one starts */
+  const recallOrRun = async (task: Task, origin?: Task): Promise<Measured | undefined> => {
     labs.set(task.lab, task.spec);
     const earlier = await options.folder.recall(task.key);
     if (earlier !== undefined) {
@@ -106,14 +130,26 @@ export function openRuns(options: RunsOptions): Runs {
       return { record: earlier.record, outcome: outcomeOf(earlier.record, earlier.run, isTrial(task)) };
     }
     if ((await readLabJson(labDirectory(task.spec.home, task.lab))) !== undefined) ready.add(task.lab);
-    // Trials go first, because the search waits for them.
-    return await scheduler.add(task, { isUrgent: isTrial(task) });
+    // An earlier tuning may have left that run, but not its snapshot.
+    if (origin !== undefined && !hasSnapshot(origin))
+      await known.getOrInsertComputed(`${origin.key} again`, () => scheduler.add(origin, { isUrgent: true }));
+    if (origin !== undefined && !hasSnapshot(origin)) return undefined;
+    // These go first, because the search waits for them.
+    return await scheduler.add(task, { isUrgent: isTrial(task) || task.freezes === true });
   };
+  const once = (task: Task, origin?: Task): Promise<Measured | undefined> =>
+    known.getOrInsertComputed(task.key, () => recallOrRun(task, origin));
 
   return {
-    measure: (request) => {
-      const task = taskOf(request);
-      return known.getOrInsertComputed(task.key, () => recallOrRun(task));
+    measure: async (request) => {
+      if (request.after === undefined) return await once(taskOf(request));
+      const origin = taskOf(applyRequest(request.after.route));
+      const applied = await once(origin);
+      if (applied === undefined) return undefined;
+      // There is no running cluster to change, but the patched files may give one.
+      if (!applied.outcome.cameUp) return await once(taskOf(request));
+      if (!hasFrozen(applied)) return notReached(applied, request);
+      return await once(taskAfter(origin, request, request.after.settings), origin);
     },
     end: async ({ isFinished }) => {
       scheduler.skip(() => true, 'the tuning has ended');
@@ -146,13 +182,50 @@ function taskOf(request: RunRequest): Task {
   const name = `tune-${shortHash(builtFrom, 8)}`;
   const { provider, settings } = spec;
   const machines = [provider.name, provider.copyOptions, observerVersion];
-  const run = [builtFrom, settings, scenario.name, scenarioFiles.get(scenario), trialAt, machines];
+  const run = [
+    builtFrom,
+    settings,
+    scenario.name,
+    scenarioFiles.get(scenario) ?? rehearsedPlans.get(scenario),
+    trialAt,
+    machines,
+  ];
   return {
     ...request,
     spec: { ...spec, name, isTemporary: true },
     lab: name,
     key: shortHash(JSON.stringify(run), 32),
   };
+}
+
+/** Stands for a run that could not start, because the plan that leads to its cluster has not ended. */
+function notReached({ record, outcome }: Measured, request: RunRequest): Measured {
+  const ofPlan = outcome.checks.find(({ name }) => name === 'plan-works');
+  const broken = outcome.broken ?? `its plan has failed: ${ofPlan?.message ?? ''}`;
+  const nothing = {
+    verdict: 'unknown' as const,
+    checks: [],
+    stallSeconds: null,
+    phases: [],
+    hasLockTest: false,
+  };
+  return {
+    record,
+    outcome: { ...outcome, ...nothing, scenario: request.scenario.name, isTrial: isTrial(request), broken },
+  };
+}
+
+const snapshotOf = ({ key }: Task): string => `changed-${key.slice(0, 8)}`;
+
+function hasSnapshot(task: Task): boolean {
+  return existsSync(join(labDirectory(task.spec.home, task.lab), 'snapshots', snapshotOf(task)));
+}
+
+/** Returns the task that starts from the snapshot of an earlier one, in the lab of that one. */
+function taskAfter(origin: Task, request: RunRequest, settings: Settings): Task {
+  const task = taskOf(request);
+  const spec = { ...task.spec, name: origin.lab, snapshot: { name: snapshotOf(origin), settings } };
+  return { ...task, spec, lab: origin.lab, key: shortHash(origin.key + task.key, 32) };
 }
 
 async function makeRun(task: Task, builds: boolean, options: RunsOptions): Promise<Measured> {
@@ -169,6 +242,7 @@ async function makeRun(task: Task, builds: boolean, options: RunsOptions): Promi
         {
           outDirectory: join(folder.path, subfolder),
           ...(trialAt !== undefined && { isTrial: true, repeat: { seed: 0, run: 1, of: 1, share: trialAt } }),
+          ...(task.freezes === true && { freezeAs: snapshotOf(task) }),
           progress: inner,
           signal,
         },

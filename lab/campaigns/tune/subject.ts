@@ -1,6 +1,7 @@
 import type { Advice } from '../../results/advice.ts';
 import type { ChosenChange, DescribedChange, Flaw, Instructions } from '../../results/tuning.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { Scenario } from '../../scenario.ts';
 
 /** Advice that a tuning may adopt. */
 export interface Change extends Advice {
@@ -13,12 +14,27 @@ export interface Change extends Advice {
   milder?: Change | undefined;
 }
 
+/** How a change plan leads from the unchanged twin to a variant. */
+export interface Route {
+  /** The unchanged twin. */
+  spec: LabSpec;
+  /** False if the twin cannot run some steps, so that the variant needs a twin of its own. */
+  isWhole: boolean;
+  apply: Scenario;
+  reboot: Scenario;
+  undo: Scenario;
+}
+
 /** The cluster with some changes. */
 export interface Variant {
   spec: LabSpec;
   /** The serious findings and warnings of its audit that lab.yaml does not accept. */
   flaws: Flaw[];
   instructions: Instructions;
+  /** Absent if there is no plan, or the twin can run nothing of it. */
+  route?: Route | undefined;
+  /** Why the changes have no plan, although they need one. */
+  whyNoPlan?: string | undefined;
 }
 
 /** What limits a change of the timer that declares a server dead. */
@@ -39,6 +55,8 @@ export interface Subject extends DetectionRules {
   variant(changes: readonly Change[]): Promise<Variant>;
   /** True if the user has accepted that the servers may both be active when they lose each other. */
   acceptsSplitBrain: boolean;
+  /** Set if the cluster lacks fencing, and could have it. It is tried, and never adopted. */
+  fenceDevice?: Change | undefined;
   assumptions: string[];
 }
 

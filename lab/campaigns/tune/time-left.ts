@@ -10,7 +10,7 @@ interface Run {
 /** Estimates the time of a tuning, and learns the pace of this host from the runs that have ended. */
 export interface TimeLeft {
   estimateOf: (run: Run) => Estimate;
-  /** Notes the runs that will be asked for later, on a cluster that is not built yet. */
+  /** Notes the runs that will be asked for later, on a cluster that is not changed yet. */
   setUpcoming(runs: readonly Run[]): void;
   setWaiting(runs: readonly (Run & { lab: string })[], ready: ReadonlySet<string>): void;
   during<T>(run: Run, builds: boolean, work: () => Promise<T>): Promise<T>;

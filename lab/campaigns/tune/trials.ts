@@ -1,6 +1,6 @@
 import type { Scenario } from '../../scenario.ts';
 import { withAssignments } from '../../stack/settings.ts';
-import type { Measured, Runs } from './runs.ts';
+import { startOf, type Measured, type Runs } from './runs.ts';
 import type { Change, Subject } from './subject.ts';
 
 /** A crash is tried after these shares of the interval between two heartbeats. */
@@ -15,7 +15,7 @@ export interface TrialContext {
   runs: Runs;
 }
 
-/** A cluster to try. It is built with `changes`, and gets `timers` as settings, which may need no new build. */
+/** A cluster to try. It has the `changes`, and then gets the `timers`. */
 export interface Candidate {
   changes: readonly Change[];
   timers: readonly Change[];
@@ -27,14 +27,20 @@ export async function trial(
   { changes, timers }: Candidate,
   trialAt: number = crashMoments[0],
 ): Promise<Measured | undefined> {
-  const { spec } = await subject.variant(changes);
+  const { stack } = (await subject.variant(changes)).spec;
+  // A running twin takes some timers as settings, which is quicker than a plan.
+  const isLive = ({ set = [] }: Change): boolean =>
+    set.every((each) => stack.live?.accepts(each.replace(/=.*/s, '')));
+  const { spec, after } = startOf(
+    await subject.variant([...changes, ...timers.filter((each) => !isLive(each))]),
+  );
   const settings = withAssignments(
     spec,
-    timers.flatMap(({ set = [] }) => set),
+    timers.filter(isLive).flatMap(({ set = [] }) => set),
   );
   const what = timers.at(-1)?.change ?? (changes.length === 0 ? 'no change' : 'the remedies and recipes');
   const title = `try ${what}${trialAt === crashMoments[0] ? '' : ' at another moment'}`;
-  return await runs.measure({ title, spec: { ...spec, settings }, scenario: crash, trialAt });
+  return await runs.measure({ title, spec: { ...spec, settings }, after, scenario: crash, trialAt });
 }
 
 /** Returns Infinity for a trial that was not made, or whose clients did not resume. */

@@ -19,9 +19,11 @@ import type { TimeLeft } from './time-left.ts';
 import { leastGainSeconds } from './trials.ts';
 import { verdictOf } from './verdict.ts';
 import { newFlawIn, regressionIn, withdrawCause } from './withdraw.ts';
-import { percentOfStall } from './goal.ts';
+import { percentOfStall, startCostOf } from './goal.ts';
 import { phases } from '../../results/phases.ts';
 import { UsageError } from '../../util/errors.ts';
+import { rehearsalRuns, rehearse } from './rehearsal.ts';
+import { tryFencing } from './fence-trial.ts';
 
 export interface TuningRequest {
   subject: Subject;
@@ -44,7 +46,7 @@ interface Proven {
   unexplained: string | undefined;
 }
 
-/** Searches for changes, and proves them on a cluster that is built from the changed files. */
+/** Searches for changes, and rehearses their plan, and proves them on the cluster that it has changed. */
 export async function tune(request: TuningRequest): Promise<Tuning> {
   const { steps, runs, timeLeft, say } = request;
   const startedMs = performance.now();
@@ -54,27 +56,37 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
   const pauseSeconds = request.goal.rideOutSeconds ?? longestPauseSeconds(original.spec);
   const plan = { steps, pauseSeconds: Math.max(shortestPauseSeconds, pauseSeconds) };
 
+  // A twin also gets its undo and a reboot. Its plan takes about as long as a build.
+  const ofRehearsal = original.spec.stack.twin === undefined ? [] : [{}, {}];
+  timeLeft.setUpcoming([...steps.flatMap(runsOf), ...ofRehearsal]);
   // The runs of the unchanged cluster use the cores that the trials leave.
-  timeLeft.setUpcoming(steps.flatMap(runsOf));
   const goal = await goalInSeconds(request, plan, original);
   const searched = search({ subject, original: original.spec, goal, crash: steps[0].scenario, runs, say });
   const [{ choice, searchSeconds }, before] = await Promise.all([
     searched.then((found) => ({ choice: found, searchSeconds: elapsedSeconds() })),
-    measureSide(runs, plan, 'before', original.spec),
+    measureSide(runs, plan, 'before', original),
     // Begin the proof of the changes without waiting for the other side.
     searched.then(async ({ changes }) => {
-      const { spec } = await subject.variant(changes);
+      const variant = await subject.variant(changes);
       timeLeft.setUpcoming([]);
-      await measureSide(runs, plan, 'after', spec);
+      await Promise.all([rehearsalRuns(runs, variant), measureSide(runs, plan, 'after', variant)]);
     }),
   ]);
   const proven = await proveOrRevise({ ...request, subject, goal }, plan, { original, before }, choice);
 
-  const { spec, flaws, instructions } = proven.variant;
+  const crashes = proven.proof[0]?.before ?? [];
+  const [rehearsal, withFencing] = await Promise.all([
+    rehearse(runs, proven.variant, crashes),
+    tryFencing(request, goal, choice.changes),
+  ]);
+
+  const { spec, flaws, instructions, whyNoPlan } = proven.variant;
   const judged = verdictOf({
     goal,
     proof: proven.proof,
     unexplained: proven.unexplained,
+    rehearsal,
+    whyNoPlan,
     flaws,
     acceptsSplitBrain: subject.acceptsSplitBrain,
     shortOfPause: shortOfPause(spec, goal.rideOutSeconds, subject),
@@ -82,7 +94,7 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
   const fullRuns = proven.after.flat().filter(({ outcome }) => !outcome.isTrial);
   const offers = offersAfter(fullRuns.map(({ record }) => record));
   return {
-    schema: 1,
+    schema: 2,
     ...identityOf(original.spec),
     goal,
     ...judged,
@@ -93,6 +105,9 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
     },
     changes: choice.changes.map((change) => chosen(change, choice.gains.get(change) ?? null)),
     instructions: choice.changes.length === 0 || judged.verdict === 'unknown' ? null : instructions,
+    rehearsal,
+    startCostSeconds: choice.changes.length === 0 ? null : startCostOf(proven.proof),
+    withFencing,
     dropped: choice.dropped.map(({ change, why }) => ({ ...described(change), why })),
     offers: offers
       .filter(({ setting }) => subject.whyKeepDetection === undefined || !isDetection(setting?.name))
@@ -110,10 +125,10 @@ const isDetection = (setting = ''): boolean => phases.detect.settings?.includes(
 async function goalInSeconds(
   { goal, maxStallPercent, runs, say }: TuningRequest,
   plan: ProofPlan,
-  { spec }: Variant,
+  original: Variant,
 ): Promise<Goal> {
   if (maxStallPercent === undefined) return goal;
-  const crashes = await measureSide(runs, { ...plan, steps: plan.steps.slice(0, 1) }, 'before', spec);
+  const crashes = await measureSide(runs, { ...plan, steps: plan.steps.slice(0, 1) }, 'before', original);
   const outcomes = crashes.flat().map(({ outcome }) => outcome);
   const maxStallSeconds = percentOfStall(maxStallPercent, outcomes);
   if (maxStallSeconds === null && outcomes.length > 0)
@@ -158,7 +173,7 @@ async function proveOrRevise(
 ): Promise<Proven> {
   for (;;) {
     const variant = await subject.variant(choice.changes);
-    const after = await measureSide(runs, plan, 'after', variant.spec);
+    const after = await measureSide(runs, plan, 'after', variant);
     const proof = compare(plan, before, after);
     const regression = newFlawIn(variant, original) ?? regressionIn(proof, { runs, plan, before });
     const isRevised =

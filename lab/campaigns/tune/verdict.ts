@@ -2,7 +2,9 @@ import { noAcknowledgedWriteLost } from '../../checks/no-acknowledged-write-lost
 import { shortSeconds } from '../../results/figures.ts';
 import { failedChecks, worstOutcome, type Comparison, type Tuning } from '../../results/tuning.ts';
 
-type Evidence = Pick<Tuning, 'goal' | 'proof' | 'flaws'> & {
+type Evidence = Pick<Tuning, 'goal' | 'proof' | 'flaws' | 'rehearsal'> & {
+  /** Why the changes have no plan, although they need one. */
+  whyNoPlan: string | undefined;
   /** What is worse with the changes, if lab could not find out why. */
   unexplained: string | undefined;
   acceptsSplitBrain: boolean;
@@ -12,11 +14,22 @@ type Evidence = Pick<Tuning, 'goal' | 'proof' | 'flaws'> & {
 
 /** Says whether the goal is reached. Nothing counts as reached while a check fails, or a serious flaw remains. */
 export function verdictOf(evidence: Evidence): Pick<Tuning, 'verdict' | 'reasons'> {
+  const { rehearsal, whyNoPlan } = evidence;
+  // A patch without its plan may keep the cluster from starting.
+  if (rehearsal?.verdict === 'fail')
+    return {
+      verdict: 'unknown',
+      reasons: [`The rehearsal of the plan has failed: ${rehearsal.problem ?? ''}`],
+    };
+  if (whyNoPlan !== undefined)
+    return { verdict: 'unknown', reasons: [`lab has no plan for the running cluster. ${whyNoPlan}`] };
   const gaps = [...new Set(evidence.proof.flatMap(gapsIn))];
   if (evidence.unexplained !== undefined)
     gaps.push(
       `With the changes, ${firstClause(evidence.unexplained)}. lab could not find out which one causes that.`,
     );
+  if (rehearsal?.verdict === 'unknown')
+    gaps.push(`The rehearsal of the plan is incomplete: ${rehearsal.problem ?? ''}.`);
   if (gaps.length > 0) return { verdict: 'unknown', reasons: gaps };
   const isAccepted = ({ role, after }: Comparison): boolean =>
     evidence.acceptsSplitBrain && role === 'cut' && failedChecks(after).length > 0;

@@ -32,8 +32,8 @@ export function regressionIn(
     const what = newHarmIn(comparison);
     if (what === undefined) continue;
     const alone = { ...plan, steps: plan.steps.slice(n, n + 1) };
-    const showsIn: Regression['showsIn'] = async ({ spec }) => {
-      const again = compare(alone, before.slice(n), await measureSide(runs, alone, 'after', spec));
+    const showsIn: Regression['showsIn'] = async (variant) => {
+      const again = compare(alone, before.slice(n), await measureSide(runs, alone, 'after', variant));
       if (again.some((each) => newHarmIn(each) !== undefined)) return true;
       const isClear = ({ runs: needed, after }: Comparison): boolean =>
         after.length === needed && after.every(({ verdict }) => verdict !== 'unknown');

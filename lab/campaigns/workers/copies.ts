@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { constants, copyFile, link, readdir, rm } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { qemuProvider } from '../../providers/qemu.ts';
 import { healthyFile } from '../../run/inspection/inspect-lab.ts';
 import { labDirectory } from '../../run/cluster/lab-folder.ts';
 import { hostFailure } from '../../util/errors.ts';
 import { holdLock, lockPurpose } from '../../util/files/file-lock.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
+import { healthySnapshot } from '../../run/cluster/up.ts';
 
 const prefix = '.workers-';
 
@@ -50,14 +51,17 @@ export async function removeHome(home: string): Promise<void> {
  * same digest. Snapshot files never change, so they are hard-linked where possible.
  * @throws HostError, e.g. if the disk is full
  */
-export async function copyFrozen(name: string, fromHome: string, toHome: string): Promise<void> {
+export async function copyFrozen(
+  name: string,
+  fromHome: string,
+  toHome: string,
+  snapshot = healthySnapshot,
+): Promise<void> {
   const from = labDirectory(fromHome, name);
   const to = labDirectory(toHome, name);
   try {
-    const saved = await readdir(join(from, 'snapshots'), { recursive: true, withFileTypes: true });
-    const files = saved
-      .filter((each) => each.isFile())
-      .map((each) => relative(from, join(each.parentPath, each.name)));
+    const folder = join('snapshots', snapshot);
+    const files = (await readdir(join(from, folder))).map((file) => join(folder, file));
     for (const file of [...files, healthyFile, 'machines.json', 'lab.json']) {
       const source = join(from, file);
       const target = join(to, file);

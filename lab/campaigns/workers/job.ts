@@ -5,6 +5,7 @@ import type { RunOptions } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import type { ExitCode } from '../../util/errors.ts';
 import type { StepId } from '../../util/progress.ts';
+import type { RehearsedPlan } from '../../rehearsed-plan.ts';
 
 /** Describes one run as plain data, which the command (the main `lab` process) sends to a worker process. */
 export interface Job {
@@ -17,12 +18,19 @@ export interface Job {
   twin?: TwinFacts | undefined;
   provider: NonNullable<Provider['copyOptions']>;
   /** `file` is set only for a user's own scenario file. */
-  scenario: { name: string; file: { path: string; changedMs: number } | undefined };
+  scenario: {
+    name: string;
+    file: { path: string; changedMs: number } | undefined;
+    /** Set only for a scenario of a rehearsal. */
+    plan?: RehearsedPlan | undefined;
+  };
   options: Omit<RunOptions, 'progress' | 'signal' | 'onRestored' | 'breakpoint' | 'clients'>;
   /** The folder that contains the files of all workers of this command. */
   pool: string;
   /** The folder with the snapshot of the cluster, from which the workers make their copies. */
   shared: string;
+  /** The folder from which the worker copies the frozen cluster; undefined if it is in `spec.home`, or is built there. */
+  source: string | undefined;
   /**
    * True for the first run on a cluster, which restores or provisions it, and copies its snapshot to
    * `shared`.

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { emptyRecord } from '../../run/record/build-record.ts';
 import { drawFaultDelay } from '../../run/stage/fault-delay.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
-import type { runOnce } from '../../run/run-once.ts';
+import type { runOnce, RunOptions } from '../../run/run-once.ts';
 import { frozenSettingsOf } from '../../run/cluster/live-settings.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import { saveRecord } from '../../run/record/save-record.ts';
@@ -12,6 +12,7 @@ import { HostError } from '../../util/errors.ts';
 import { openPoolFolder, removeHome } from './copies.ts';
 import type { Job } from './job.ts';
 import { runInWorker, type WorkerOptions } from './start-worker.ts';
+import { rehearsedPlans } from '../../rehearsed-plan.ts';
 
 /** Runs scenarios side by side. The caller decides how many at a time. */
 export interface Pool {
@@ -45,6 +46,8 @@ interface PooledCluster {
    * Resolves when the first run has copied the cluster to the folder `shared`, or has ended without doing so.
    */
   building?: Promise<void> | undefined;
+  /** Resolves when the run that uses the cluster's usual folder has ended. */
+  inUsualFolder?: Promise<unknown> | undefined;
 }
 
 export async function openPool({ home, program, keepsClusters }: PoolOptions): Promise<Pool> {
@@ -55,22 +58,38 @@ export async function openPool({ home, program, keepsClusters }: PoolOptions): P
   const newHome = (): string => join(folder, String(++homeCount));
   const keyOf = (spec: LabSpec): string => JSON.stringify([spec.name, frozenSettingsOf(spec)]);
 
+  const isFirstRun = ({ isShared }: PooledCluster, { snapshot }: LabSpec): boolean =>
+    !isShared && snapshot === undefined;
+  const usesUsualFolder = (
+    cluster: PooledCluster,
+    spec: LabSpec,
+    { freezeAs }: Pick<RunOptions, 'freezeAs'>,
+  ): boolean => freezeAs !== undefined || (keepsClusters && isFirstRun(cluster, spec));
+
   const attempt = async (
     cluster: PooledCluster,
     ...[spec, scenario, runOptions]: Parameters<typeof runOnce>
   ): Promise<FinishedRun> => {
     const { progress, signal, ...options } = runOptions;
     const { stack, provider, ...rest } = spec;
-    const isFirst = !cluster.isShared;
-    const ownFolder = isFirst && keepsClusters ? {} : { home: newHome(), isTemporary: true };
+    const isFirst = isFirstRun(cluster, spec);
+    const isInPlace = usesUsualFolder(cluster, spec, options);
+    const ownFolder = isInPlace ? {} : { home: newHome(), isTemporary: true };
+    // A snapshot that a run has made is in the usual folder.
+    const source = spec.snapshot === undefined ? cluster.shared : spec.home;
     const job: Job = {
       spec: { ...rest, ...ownFolder, stack: stack.name },
       twin: stack.twin?.(spec.settings),
       provider: provider.copyOptions ?? {},
-      scenario: { name: scenario.name, file: scenarioFiles.get(scenario) },
+      scenario: {
+        name: scenario.name,
+        file: scenarioFiles.get(scenario),
+        plan: rehearsedPlans.get(scenario),
+      },
       options,
       pool: folder,
       shared: cluster.shared,
+      source: isFirst || isInPlace ? undefined : source,
       isFirst,
     };
     let wakeWaitingRuns = (): void => undefined;
@@ -112,12 +131,15 @@ export async function openPool({ home, program, keepsClusters }: PoolOptions): P
         isShared: false,
       }));
       for (;;) {
-        while (cluster.building !== undefined) {
-          const { building } = cluster;
-          const title = 'wait for another worker to prepare the cluster';
-          await options.progress.step(title, () => building, 'wait-for-lab');
-        }
+        const obstacle = (): Promise<unknown> | undefined =>
+          cluster.building ?? (usesUsualFolder(cluster, spec, options) ? cluster.inUsualFolder : undefined);
+        const title = 'wait for another worker to prepare the cluster';
+        while (obstacle() !== undefined)
+          await options.progress.step(title, async () => await obstacle(), 'wait-for-lab');
+        const isInPlace = usesUsualFolder(cluster, spec, options);
         const work = attempt(cluster, spec, scenario, options);
+        if (isInPlace)
+          cluster.inUsualFolder = Promise.allSettled([work]).then(() => (cluster.inUsualFolder = undefined));
         running.add(work);
         try {
           return await work.finally(() => running.delete(work));

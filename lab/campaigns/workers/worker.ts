@@ -34,10 +34,10 @@ export async function work(load: Load): Promise<void> {
    */
   let stepsStarted = 0;
   const run = async (): Promise<void> => {
-    const { home, name } = job.spec;
+    const { home, name, snapshot } = job.spec;
     const { stack, scenario } = await load(job, signal);
     // The first job for a cluster builds it, and shares its snapshot. Later jobs copy that.
-    if (!job.isFirst) await copyFrozen(name, job.shared, home);
+    if (job.source !== undefined) await copyFrozen(name, job.source, home, snapshot?.name);
     const share = async (): Promise<void> => {
       await copyFrozen(name, home, job.shared);
       await send({ kind: 'shared' });

@@ -56,6 +56,13 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     unknownIf: 'the main service is NFS, but the lock test did not run or had no clear result',
     judges: everyRun,
   },
+  'plan-works': {
+    question: 'Did the change plan do what it should?',
+    failsIf:
+      'one of its scripts failed, or the files or running settings of a server are not as intended afterwards',
+    unknownIf: 'the run ended early for another reason',
+    judges: 'the [rehearsal](tune.md#the-rehearsal) of a tuning',
+  },
   'service-on-expected-node': {
     question: 'Does the service end up where it should?',
     failsIf: 'at the end, the service runs on the wrong server, on none, or on several',

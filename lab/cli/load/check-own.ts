@@ -82,6 +82,7 @@ const stageMembers = Object.keys({
   runCommand: true,
   see: true,
   until: true,
+  read: true,
   state: true,
   rest: true,
   observe: true,

@@ -10,7 +10,7 @@ import { collect } from '../../own-cluster/input/collect.ts';
 import { resourcesOf } from '../../own-cluster/resources.ts';
 import { placeText } from '../../own-cluster/source.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
-import { resolveSettings } from '../../stack/settings.ts';
+import { resolveSettings, withAssignments } from '../../stack/settings.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 import { auditCluster } from '../audit/audit-cluster.ts';
 import { openCluster, type OpenedCluster } from '../load/open-cluster.ts';
@@ -19,6 +19,15 @@ import { assignments } from '../options.ts';
 import type { CliContext } from '../program.ts';
 import { detectionRulesOf } from './detection-rules.ts';
 import { flawsAmong, isDealtWith } from './flaws.ts';
+import { emptyPlan } from '../../results/change-plan.ts';
+import { changePlanOf, routeOf } from './route.ts';
+import { CannotEdit } from '../../own-cluster/formats/edit.ts';
+import { editedCluster } from '../../own-cluster/patch/edits/edited-cluster.ts';
+import { agentSettings, bugsToCorrect } from '../../own-cluster/patch/corrections/needed.ts';
+import { packaged, packagedBugs } from '../../own-cluster/packaged-bugs.ts';
+import { correctsAgents } from '../../../provisioners/twin/machines/corrections.ts';
+import { fenceDeviceEdits } from '../../own-cluster/patch/fence-device.ts';
+import type { FileChange } from '../../own-cluster/patch/change.ts';
 
 export interface FilesRequest {
   /** The twin of the unchanged files. */
@@ -30,31 +39,68 @@ export interface FilesRequest {
   copies: string;
 }
 
-/** Tunes a user's own files. Each variant is the twin of a patched copy. */
+/** Tunes a user's own files. Each variant has a patched copy, and a plan that changes the running twin. */
 export async function filesSubject(request: FilesRequest, context: CliContext): Promise<Subject> {
   const { spec, path } = request;
   const original = await audited(path, context);
   const { cluster, findings } = original;
   const remedies = remediesOf(cluster, findings).changes;
   const variants = new Map<string, Promise<Variant>>();
-  const instructions = { diff: '', needs: [], commands: [], set: [], unpatched: [] };
-  await spec.stack.audit?.(spec.settings);
+  const instructions = { diff: '', ...emptyPlan, set: [], unpatched: [] };
+  const unchanged = unchangedTwins(spec, cluster);
+  await spec.stack.audit?.(unchanged.before.settings);
   return {
     changes: [
       ...remedies.map((change): Change => ({ ...change, purpose: 'flaw' })),
       ...wakeClients(cluster).map((change): Change => ({ ...change, purpose: 'stall' })),
     ],
     variant: (changes) => {
-      if (changes.length === 0) return Promise.resolve({ spec, flaws: flawsAmong(findings), instructions });
+      if (changes.length === 0)
+        return Promise.resolve({ spec: unchanged.before, flaws: flawsAmong(findings), instructions });
       const key = shortHash(JSON.stringify(changes), 8);
       return variants.getOrInsertComputed(key, () =>
-        patchedVariant(request, original, changes, key, context),
+        patchedVariant({ ...request, spec: unchanged.toChange }, original, changes, key, context),
       );
     },
     ...detectionRulesOf(cluster),
     acceptsSplitBrain: findings.some(({ id, accepted }) => id === 'no-fencing' && accepted !== undefined),
+    fenceDevice: fenceDeviceFor(cluster, findings),
     assumptions: assumptionsOf(request, cluster, findings),
   };
+}
+
+/**
+ * The plan runs on a twin with every bug of the agents that the user may have, so that its corrections are tried.
+ * That twin also serves as the cluster before the changes, unless such a bug would make that look worse than usual.
+ */
+function unchangedTwins(
+  spec: LabSpec,
+  { configurations }: OwnCluster,
+): Record<'before' | 'toChange', LabSpec> {
+  const toChange = { ...spec, settings: withAssignments(spec, agentSettings(configurations, [])) };
+  // Even without a shared state, the nfsdcld that this agent leaves running can flood the log after a move.
+  const ofNfs = packaged(configurations[0], 'nfsserver').map(() => packagedBugs.nfsAgent);
+  const bugs = [...bugsToCorrect(configurations, []).map((name) => packagedBugs[name]), ...ofNfs];
+  const isSame = bugs.every(
+    (bug) => correctsAgents(spec.settings, bug) === correctsAgents(toChange.settings, bug),
+  );
+  return { before: isSame ? toChange : spec, toChange };
+}
+
+function fenceDeviceFor(
+  { configurations: [configuration] }: OwnCluster,
+  findings: readonly AuditFinding[],
+): Change | undefined {
+  const isUnfenced = flawsAmong(findings).some(
+    ({ id, severity }) => id === 'no-fencing' && severity === 'serious',
+  );
+  if (!isUnfenced || fenceDeviceEdits(configuration) === undefined) return undefined;
+  const change: Change & FileChange = {
+    change: 'add a fence device',
+    purpose: 'flaw',
+    recipe: { kind: 'fence-device' },
+  };
+  return change;
 }
 
 async function audited(
@@ -76,7 +122,7 @@ async function patchedVariant(
 ): Promise<Variant> {
   // A twin is named after its folder.
   const folder = join(copies, key, spec.stack.name);
-  const instructions = await writePatch(path, cluster, [...changes], folder, tools);
+  const { edits, ...patch } = await writePatch(path, cluster, [...changes], folder, tools);
   const chosen = await stackFrom(folder, context);
   // Values from --set and lab.yaml must not override those of the patch.
   const changed = assignments(changes.flatMap(({ set = [] }) => set));
@@ -85,11 +131,28 @@ async function patchedVariant(
   );
   const settings = resolveSettings(chosen.stack, {
     ...Object.fromEntries(given),
-    ...assignments(instructions.set),
+    ...assignments(patch.set),
   });
   const { findings } = await audited(folder, context);
   const flaws = flawsAmong(findings.filter((each) => !isDealtWith(each, changes, settings)));
-  return { spec: { ...spec, ...chosen, settings }, flaws, instructions };
+  const patched = { ...spec, ...chosen, settings };
+  // The settings that the user gave describe the running cluster.
+  const running = editedCluster(
+    cluster,
+    Object.fromEntries(Object.entries(spec.settings).filter(([name]) => name in givenSettings)),
+  );
+  try {
+    const plan = changePlanOf(running, edits, spec);
+    return {
+      spec: patched,
+      flaws,
+      instructions: { ...patch, ...plan },
+      route: routeOf(running, plan, spec, patched),
+    };
+  } catch (error) {
+    if (!(error instanceof CannotEdit)) throw error;
+    return { spec: patched, flaws, instructions: { ...patch, ...emptyPlan }, whyNoPlan: error.message };
+  }
 }
 
 function assumptionsOf(

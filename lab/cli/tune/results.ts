@@ -2,13 +2,15 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { renderCandidate } from '../../../reports/tuning/candidate.ts';
 import { renderTuning, renderTuningHtml } from '../../../reports/tuning/document.ts';
-import { Tuning, type TuningCandidate } from '../../results/tuning.ts';
+import { runnablePlan, type Tuning, type TuningCandidate } from '../../results/tuning.ts';
 import { UsageError } from '../../util/errors.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { replaceFile } from '../../util/files/files.ts';
 import { layoutOf, print, printColoured, printJson } from '../output.ts';
 import { displayPath } from '../results/print-run.ts';
+import { StoredTuning } from '../../store/migrations/older-tuning.ts';
+import { scriptsOf } from '../../own-cluster/change-plan/scripts.ts';
 
 const tuningFile = 'tuning.json';
 const patchFile = 'tune.patch';
@@ -16,6 +18,9 @@ const patchFile = 'tune.patch';
 export async function saveTuning(tuning: Tuning, folder: string): Promise<void> {
   const diff = tuning.instructions?.diff ?? '';
   if (diff !== '') await replaceFile(join(folder, patchFile), diff);
+  const plan = runnablePlan(tuning);
+  for (const [name, text] of plan === undefined ? [] : Object.entries(scriptsOf(plan)))
+    await replaceFile(join(folder, name), text);
   await replaceFile(join(folder, tuningFile), `${JSON.stringify(tuning, null, 2)}\n`);
 }
 
@@ -32,7 +37,7 @@ export async function readTuning(
   const name = basename(asked) === tuningFile ? dirname(asked) : asked;
   const folders = [resolve(results, name), resolve(cwd, name)];
   for (const folder of folders) {
-    const tuning = await readJson(join(folder, tuningFile), Tuning);
+    const tuning = await readJson(join(folder, tuningFile), StoredTuning);
     if (tuning !== undefined) return { tuning, folder };
   }
   if (!/^tune-\d/.test(basename(name))) return undefined;
@@ -49,18 +54,22 @@ export async function reportTuning(
   tuning: Tuning,
   folder: string,
 ): Promise<void> {
-  const { diff = '', commands = [] } = tuning.instructions ?? {};
+  const { diff = '' } = tuning.instructions ?? {};
+  const [apply, undo] = ['apply.sh', 'undo.sh'].map((name) =>
+    runnablePlan(tuning) === undefined ? null : join(folder, name),
+  );
   const patch = diff === '' ? null : join(folder, patchFile);
   const page = join(folder, 'report.html');
   await replaceFile(page, renderTuningHtml(tuning));
   if (options.json === true) {
-    printJson(context, { ...tuning, files: { patch, page } });
+    printJson(context, { ...tuning, files: { patch, page, apply, undo } });
     return;
   }
   printColoured(context, `${renderTuning(tuning, layoutOf(context, options))}\n`);
   if (patch !== null) print(context, `Patch:  ${displayPath(context, patch)}   (git apply, or patch -p1)`);
-  const withCommands = commands.length > 0 ? '  (with the commands for the running cluster)' : '';
-  print(context, `Report: ${displayPath(context, page)}${withCommands}`);
+  if (typeof apply === 'string')
+    print(context, `Plan:   ${displayPath(context, apply)}   (with undo.sh; read the report first)`);
+  print(context, `Report: ${displayPath(context, page)}`);
 }
 
 export function printCandidate(

@@ -9,6 +9,7 @@ import { filesOfStack } from '../load/built-in-files.ts';
 import { openCluster } from '../load/open-cluster.ts';
 import type { CliContext } from '../program.ts';
 import { flawsAmong } from './flaws.ts';
+import { emptyPlan } from '../../results/change-plan.ts';
 
 /** Tunes a stack that is not a twin. Its changes are settings. */
 export function stackSubject(spec: LabSpec, context: CliContext): Subject {
@@ -23,7 +24,7 @@ export function stackSubject(spec: LabSpec, context: CliContext): Subject {
       const opened = await openCluster(filesOfStack(changed), context);
       const request = { path: cwd, cwd, builtIn: changed, stackArguments: [], signal };
       const { findings } = await auditCluster(opened, request);
-      const instructions = { diff: '', needs: [], commands: [], set, unpatched: [] };
+      const instructions = { diff: '', ...emptyPlan, set, unpatched: [] };
       return { spec: changed, flaws: flawsAmong(findings), instructions };
     },
     acceptsSplitBrain: false,

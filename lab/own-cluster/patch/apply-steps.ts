@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 import type { OwnCluster } from '../cluster.ts';
 import { sourcesOf } from '../source.ts';
-import { clientSettings } from './commands/commands.ts';
 import { bytesOf } from './edits/draft.ts';
 import { editFiles, type Drafts } from './edit-files.ts';
 import { CannotEdit, isCibEdit, type Edit } from '../formats/edit.ts';
@@ -81,6 +80,9 @@ function orReason<Result>(attempt: () => Result): Result | string {
     throw error;
   }
 }
+
+/** The settings of a twin that describe how the clients mount. */
+const clientSettings = ['nfs.version', 'nfs.mountOptions'];
 
 /** Returns true for a setting of the clients, or one that only describes the twin, such as its fence device. */
 const liesOutside = (edit: Edit): boolean =>

@@ -7,7 +7,9 @@ export type Recipe =
   /** Starts this address resource after the rest of its service. */
   | { kind: 'address-last'; address: string }
   /** Lets DRBD mark the replica of a lost peer as outdated, through heartbeat's other links. */
-  | { kind: 'dopd' };
+  | { kind: 'dopd' }
+  /** Turns fencing on, for a trial. */
+  | { kind: 'fence-device' };
 
 /** Advice that `lab` can write into the user's files: its `set`, and its `recipe`. */
 export interface FileChange extends Advice {
@@ -21,15 +23,3 @@ export function assignmentOf(text: string): [name: string, value: string] {
   const [name = '', ...rest] = text.split('=');
   return [name, rest.join('=')];
 }
-
-/** A shell command for the user's machines, to be run as root. */
-export interface Command {
-  on: 'one server' | 'every server' | 'every client';
-  command: string;
-  /** What the command stops and starts again; null if nothing. */
-  restarts: string | null;
-  why?: string;
-}
-
-/** For the `why` of such a command. */
-export const notTried = 'lab has not tried these commands on a running cluster.';

@@ -6,10 +6,10 @@ import { draftOf, textOf, textOfSource, withSplices, type Draft } from './edits/
 import { CannotEdit, isCibEdit, type CibEdit, type Edit } from '../formats/edit.ts';
 import { editCibXml } from '../formats/cib/edit.ts';
 import { editCrmsh } from '../formats/crmsh/edit.ts';
-import { addPcsCommands, editPcsCommand, pcsCalls } from '../formats/pcs/edit.ts';
-import { hasOldPcs } from './commands/pacemaker.ts';
+import { addPcsCommands, editPcsCommand, pcsCalls, hasOldSyntax } from '../formats/pcs/edit.ts';
 import { fileBehind, type UserFiles } from './user-files.ts';
 import { targetOf, type Editor } from './edits/edit-targets.ts';
+import { isOlderThan } from '../versions.ts';
 
 /** The files that have been edited so far, by name. */
 export type Drafts = Map<string, Draft>;
@@ -88,4 +88,11 @@ function editPacemaker(workspace: Workspace, configuration: Configuration, edit:
       edits(last, (text) => editCrmsh(text, edit, true));
     if (!isDone) throw new CannotEdit(`${first.file} does not define this in a statement that lab can edit.`);
   }
+}
+
+export function hasOldPcs(configuration: Configuration): boolean {
+  return (
+    isOlderThan(configuration, 'Pacemaker', '2.0.5') ||
+    sourcesOf(configuration, 'pcs').some(({ text }) => hasOldSyntax(text))
+  );
 }

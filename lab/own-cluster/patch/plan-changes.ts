@@ -9,6 +9,7 @@ import { editsOfSettings, withNextVersions } from './edits/setting-edits.ts';
 import { tunablesOf } from './edits/tunables.ts';
 import type { SettingValue } from '../../stack/plans/plan.ts';
 import { UsageError } from '../../util/errors.ts';
+import { fenceDeviceEdits } from './fence-device.ts';
 
 /** The settings of a change, or its recipe. A step is written completely or not at all. */
 export interface Step {
@@ -84,6 +85,8 @@ function editsOfRecipe(
       return portblockEdits(configuration, recipe.address, recipe.port, earlier);
     case 'address-last':
       return addressLastEdits(configuration, recipe.address);
+    case 'fence-device':
+      return fenceDeviceEdits(configuration);
     case 'dopd':
       return dopdEdits(configuration);
   }

@@ -2,24 +2,20 @@ import type { OwnCluster } from '../cluster.ts';
 import { collect } from '../input/collect.ts';
 import { readCluster } from '../read/read-cluster.ts';
 import type { Tools } from '../tools/sandbox.ts';
-import { distinctBy } from '../../util/distinct-by.ts';
 import { UsageError } from '../../util/errors.ts';
 import { applySteps, type Outcome } from './apply-steps.ts';
-import type { Command, FileChange } from './change.ts';
-import { commandsFor } from './commands/commands.ts';
-import { finalEdits } from '../formats/edit.ts';
-import { needsOf } from './needs.ts';
+import type { FileChange } from './change.ts';
+import { finalEdits, type Edit } from '../formats/edit.ts';
 import { stepsOf, type Step } from './plan-changes.ts';
 import { showsEdit } from './read-back.ts';
 import { readUserFiles, writeCopy } from './user-files.ts';
+import { agentSettings, bugsToCorrect } from './corrections/needed.ts';
 
 export interface Patch {
   /** For `git apply` or `patch -p1` in the user's folder, or in the unpacked archive. */
   diff: string;
-  /** What makes the changes in the running cluster, in this order. */
-  commands: Command[];
-  /** What the user's system needs before the commands. */
-  needs: Command[];
+  /** For each server with files of its own, the edits that the running cluster needs. */
+  edits: Edit[][];
   /** The settings that the twin of the patched copy needs besides its files. */
   set: string[];
   /** The changes that `diff` lacks. Unless `why` says otherwise, the twin and the commands have them. */
@@ -72,13 +68,8 @@ async function ineffectiveSteps(
   return (isReadable || missing.length > 0 ? missing : written).toReversed();
 }
 
-function patchOf(
-  { configurations: [configuration] }: OwnCluster,
-  { diff, tried, set, unpatched }: Outcome,
-): Patch {
-  const edits = distinctBy(finalEdits(tried.flatMap((step) => step.edits?.flat() ?? [])), (edit) =>
-    JSON.stringify(edit),
-  );
-  const { needs, set: ofAgents } = needsOf(configuration, edits);
-  return { diff, commands: commandsFor(configuration, edits), needs, set: [...set, ...ofAgents], unpatched };
+function patchOf({ configurations }: OwnCluster, { diff, tried, set, unpatched }: Outcome): Patch {
+  const edits = configurations.map((_, n) => finalEdits(tried.flatMap((step) => step.edits?.[n] ?? [])));
+  const ofAgents = agentSettings(configurations, bugsToCorrect(configurations, edits.flat()));
+  return { diff, edits, set: [...set, ...ofAgents], unpatched };
 }

@@ -6,7 +6,7 @@ import { namedValues } from '../../util/text/counted.ts';
 import { applyPlan } from './apply-plan.ts';
 import type { LabSpec } from './spec.ts';
 
-type Cluster = Pick<LabSpec, 'stack' | 'settings' | 'provider'>;
+type Cluster = Pick<LabSpec, 'stack' | 'settings' | 'provider' | 'snapshot'>;
 
 /**
  * Returns the settings with which the cluster is built and frozen. Those that a running cluster can take over
@@ -14,6 +14,7 @@ type Cluster = Pick<LabSpec, 'stack' | 'settings' | 'provider'>;
  * on which runs came before it.
  */
 export function frozenSettingsOf({ stack, provider, ...cluster }: Cluster): Settings {
+  if (cluster.snapshot !== undefined) return buildSettingsOf(cluster.snapshot.settings);
   const settings = buildSettingsOf(cluster.settings);
   if (stack.live === undefined || !provider.capabilities.has('snapshot')) return settings;
   const declared = new Map(stack.settings.map((each) => [each.name, each]));

@@ -14,6 +14,11 @@ export interface LabSpec {
   provider: Provider;
   /** The longest stall that passes. If unset, the stack calculates a limit from its settings. */
   maxStallSeconds?: number | undefined;
+  /**
+   * Restores this snapshot, which an earlier run has made of the lab, instead of the lab as it was built. The
+   * cluster in it has these settings.
+   */
+  snapshot?: { name: string; settings: Settings } | undefined;
   /** True if the command takes the lab down after its run. */
   isTemporary?: boolean | undefined;
 }

@@ -1,4 +1,5 @@
-import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readdir, rm } from 'node:fs/promises';
 import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { fenceAgentPath } from '../../machines/fabric/fencing.ts';
 import type { Plan } from '../../stack/plans/plan.ts';
@@ -22,7 +23,7 @@ import type { Lab } from '../../provider.ts';
 import { problemsOf } from '../../results/cluster/health.ts';
 import type { Health } from '../../stack.ts';
 import { unlessBroken } from '../../util/concurrent.ts';
-import { waitFor } from '../../util/time/wait.ts';
+import { waitFor, pause } from '../../util/time/wait.ts';
 import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
 import { collectApplicationLogs, collectLogs } from './collect-logs.ts';
 import { inspectedClusterOf } from './cluster-facts.ts';
@@ -41,8 +42,10 @@ import { writeFiles } from '../../util/files/files.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { descriptionOf, labRequestOf, sameLab } from './description.ts';
 
-const healthySnapshot = 'healthy';
+export const healthySnapshot = 'healthy';
 const syncLimitMs = 120_000;
+/** Long enough for a monitor of portblock, which lists the connections of the clients. */
+const restMs = 12_000;
 const healthTimeoutMs = 120_000;
 
 interface UpOptions {
@@ -86,6 +89,12 @@ export async function bringUp(
     how,
     seconds: (hostClock.nowMs() - startedMs) / 1000,
   });
+  if (spec.snapshot !== undefined) {
+    const changed = await restore(startup, spec.snapshot.name);
+    if (changed === undefined)
+      throw new InfrastructureError(`its snapshot ${spec.snapshot.name} cannot be restored`);
+    return outcome('restored', changed);
+  }
   const stored = fresh ? undefined : await readLabJson(directory);
   if (stored !== undefined && isFromOlderVersion(stored))
     progress.note('an older version of lab built this cluster; provisioning it again');
@@ -147,7 +156,7 @@ async function makeReady(startup: Startup, lab: Lab): Promise<HealthyLab> {
   try {
     await markDirty(directory, 'changing its settings');
     const stored = await readLabJson(directory);
-    if (stored !== undefined && !hasSettings(stored, spec))
+    if (stored !== undefined && spec.snapshot === undefined && !hasSettings(stored, spec))
       await writeLabJson(directory, { ...stored, settings: buildSettingsOf(spec.settings) });
     if (hasLiveSettings(spec))
       await unlessBroken(lab.broken, signal, (inner) => applyLiveSettings(spec, lab, progress, inner));
@@ -168,6 +177,7 @@ async function provision(startup: Startup, directory: string): Promise<HealthyLa
     await spec.provider.prepareReplacement?.(labRequestOf(spec), progress, signal);
   await removeLabJson(directory);
   await removeHealthyInspection(directory);
+  await removeLaterSnapshots(directory);
   await writeUnfinishedJson(directory, descriptionOf(spec, null));
   let opened: Lab | undefined;
   let watch: StartWatch | undefined;
@@ -191,11 +201,7 @@ async function provision(startup: Startup, directory: string): Promise<HealthyLa
     );
     const health = await untilHealthy(startup, lab, { thorough: true, watch: startWatch });
     startWatch.stop();
-    // The first fault may come within seconds. A node that loses power would lose what was just installed, so
-    // sync now.
-    await Promise.all(
-      lab.machines.map((machine) => machine.exec('sync', { timeoutMs: syncLimitMs, signal })),
-    );
+    await syncAll(lab, signal);
     const hasSnapshots = spec.provider.capabilities.has('snapshot');
     if (hasSnapshots) await lab.snapshot(healthySnapshot, progress, signal);
     // This comes after the snapshot, so that it has no effect on runs in virtual time.
@@ -215,6 +221,30 @@ async function provision(startup: Startup, directory: string): Promise<HealthyLa
     if (!isKept) await removeUnfinished(startup);
     throw failure ?? error;
   }
+}
+
+/** These rest on the disks of the healthy snapshot, which is about to be replaced. */
+async function removeLaterSnapshots(directory: string): Promise<void> {
+  const folder = join(directory, 'snapshots');
+  for (const name of await readdir(folder).catch(() => []))
+    if (name !== healthySnapshot) await rm(join(folder, name), { recursive: true, force: true });
+}
+
+/** The first fault may come within seconds, and a node that loses power would lose what was just written. */
+async function syncAll(lab: Lab, signal: AbortSignal): Promise<void> {
+  await Promise.all(lab.machines.map((machine) => machine.exec('sync', { timeoutMs: syncLimitMs, signal })));
+}
+
+/** Freezes a lab that a run has changed, for the runs that name this snapshot. */
+export async function freezeChanged(
+  lab: Lab,
+  snapshot: string,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<void> {
+  await progress.step('let the changed cluster come to rest', () => pause(restMs, signal));
+  await syncAll(lab, signal);
+  await lab.snapshot(snapshot, progress, signal);
 }
 
 /** Returns true if the user has asked to keep the machines after this kind of failure. */

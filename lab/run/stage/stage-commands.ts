@@ -7,20 +7,20 @@ import type { StageLog } from './stage-log.ts';
 import type { OperatorCommand } from '../../stack/fault-targets.ts';
 
 /** The part of the scenario's API (`Stage`) that runs commands on the machines. */
-export type StageCommands = Pick<Stage, 'runCommand' | 'see'>;
+export type StageCommands = Pick<Stage, 'runCommand' | 'read' | 'see'>;
 
 const commandTimeoutMs = 120_000;
 const pollTimeoutMs = 20_000;
 
 export async function runCommandOn(
   lab: Lab,
-  { node, title, command, timeoutMs = commandTimeoutMs, before, mayFail = false }: OperatorCommand,
+  { node, title, command, input, timeoutMs = commandTimeoutMs, before, mayFail = false }: OperatorCommand,
   log: Pick<StageLog, 'step' | 'note'>,
   signal: AbortSignal,
 ): Promise<void> {
   if (before !== undefined) await runCommandOn(lab, before, log, signal);
   await log.step(`${title}: ${command}`, async () => {
-    await lab.machine(node).exec(command, { timeoutMs, signal, allowFailure: mayFail });
+    await lab.machine(node).exec(command, { input, timeoutMs, signal, allowFailure: mayFail });
     // Records store an operator's command as `order`.
     log.note(`${title}: ${command}`, 'order', node, undefined, { title, command });
   });
@@ -34,6 +34,8 @@ export function stageCommands(
 ): StageCommands {
   return {
     runCommand: (command) => runCommandOn(lab, command, log, signal),
+    read: async (node, command) =>
+      (await lab.machine(node).exec(command, { timeoutMs: commandTimeoutMs, signal })).stdout,
     /** Polls one or more nodes until a command's output matches `prints`, and returns that output. */
     see: async ({ node, what, command, prints }, { timeoutMs = takeoverMs } = {}) => {
       const nodes = typeof node === 'string' ? [node] : node;

@@ -8,7 +8,14 @@ import { hasVirtualTime, labClock } from '../time/lab-clock.ts';
 export function hexToken(purpose: string, bytes: number): string {
   if (!hasVirtualTime()) return randomBytes(bytes).toString('hex');
   return createHash('sha512')
-    .update(`${purpose}\0${Math.round(labClock.nowMs())}`)
+    .update(`${salt}${purpose}\0${Math.round(labClock.nowMs())}`)
     .digest('hex')
     .slice(0, 2 * bytes);
+}
+
+let salt = '';
+
+/** Keeps a run from repeating the names that an earlier run has left in the snapshot from which it starts. */
+export function saltTokens(snapshot = ''): void {
+  salt = snapshot;
 }

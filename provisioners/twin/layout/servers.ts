@@ -29,7 +29,9 @@ const maxServers = 5;
 /** The kinds of file that only one server has to supply. */
 const neededOnce = [...pacemakerKinds, 'versions', 'hostname'];
 
-export function serversOf({ configurations }: OwnCluster, input: Input): Servers {
+type ServersInput = Pick<Input, 'configuration' | 'mainFile' | 'addCaveat'>;
+
+export function serversOf({ configurations }: OwnCluster, input: ServersInput): Servers {
   const { configuration } = input;
   ensureKeepalivedPair(configurations, input);
   const hosts = hostNames(input);
@@ -83,7 +85,7 @@ export function serversOf({ configurations }: OwnCluster, input: Input): Servers
 /** keepalived has no list of nodes, so count its files and its unicast addresses. */
 function ensureKeepalivedPair(
   configurations: readonly Configuration[],
-  { configuration, mainFile }: Input,
+  { configuration, mainFile }: ServersInput,
 ): void {
   if (managerOf(configuration) !== 'keepalived') return;
   const count = Math.max(
@@ -104,7 +106,7 @@ export function entryName(entry: readonly Option[]): string | undefined {
   );
 }
 
-function hostNames({ configuration, mainFile, addCaveat }: Input): string[] {
+function hostNames({ configuration, mainFile, addCaveat }: ServersInput): string[] {
   const lists = nodeLists(configuration);
   const entries = sectionsOf(configuration.corosync, 'nodelist.node');
   const [limit, rule] =

@@ -57,7 +57,7 @@ function pcsArguments(edit: CibEdit, isOld: boolean): string {
     case 'resource': {
       const { id, agent, params, operations } = edit.resource;
       const ops = operations.map(({ name, ...options }) => `op ${name} ${pairsText(options)}`);
-      return `resource create ${id} ${agent} ${pairsText(params)} ${ops.join(' ')}`;
+      return `resource create ${id} ${agent} ${pairsText(params)} ${ops.join(' ')} --no-default-ops`;
     }
     case 'move':
       return `resource group add ${edit.position.group} ${edit.id} --${edit.position.side} ${edit.position.member}`;

@@ -13,6 +13,9 @@ import { withAssignments } from '../../../../lab/stack/settings.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { filesOf } from '../../../own-clusters/files.ts';
 import { plannedTwin } from '../../provisioners/twin/planned-twin.ts';
+import { emptyPlan, type ChangePlan } from '../../../../lab/results/change-plan.ts';
+import { rehearsedPlans, stageWindow, type RehearsedPlan } from '../../../../lab/rehearsed-plan.ts';
+import { rehearsalScenarios } from '../../../../scenarios/parts/rehearsal/scenarios.ts';
 
 export const remedy: Change = { change: 'move the state', purpose: 'flaw', finding: 'state-stays-behind' };
 export const portblock: Change = { change: 'wake the clients', purpose: 'stall' };
@@ -31,9 +34,40 @@ export interface World {
   retries?: number[];
   /** How much later the service is back if the crash does not come at the first moment. */
   lateMomentSeconds?: number;
+  /** Gives each variant a plan of two stages. */
+  hasPlan?: boolean;
+  /** Receives the runs that the tuning asks for. */
+  asked?: RunRequest[];
   /** Changes a run, or leaves it out. */
   twist?: (record: RunRecord, has: (change: Change) => boolean) => RunRecord | undefined;
 }
+
+const step = {
+  title: 'Edit <it>',
+  on: 'every server',
+  command: 'edit',
+  check: 'test',
+  waitSeconds: 60,
+  untried: null,
+};
+const commands = [
+  { ...step, stage: 1, restarts: null },
+  { ...step, stage: 2, restarts: 'nfsd' },
+];
+const plan: ChangePlan = {
+  ...emptyPlan,
+  servers: ['nfs1', 'nfs2'],
+  stages: [1, 2].map((number) => ({ number, title: 'Changes', on: 'every server', backup: '/b', files: [] })),
+  commands,
+  undo: { needs: [], commands },
+};
+const rehearsed: RehearsedPlan = {
+  scripts: { 'apply.sh': '', 'undo.sh': '' },
+  stages: [1, 2].map((number) => ({ number, restartsService: number === 2 })),
+  servers: [],
+  stateCommand: '',
+  expected: {},
+};
 
 export function failing(record: RunRecord, name: string, message = 'it went wrong'): RunRecord {
   const check: CheckResult = { name, verdict: 'fail', message };
@@ -76,6 +110,20 @@ function recordOf({ spec, scenario, trialAt }: RunRequest, world: World): RunRec
       n === 0 ? { ...window, stallSeconds, phases } : { ...each, stallSeconds: 0, phases: [] },
     ),
   };
+  if (rehearsedPlans.has(scenario)) {
+    const windows = [1, 2].map((n) => ({
+      ...window,
+      name: stageWindow(n),
+      startMs: n * 1e6,
+      endMs: n * 1e6 + 1,
+      stallSeconds: 7 * (n - 1),
+    }));
+    record = {
+      ...record,
+      windows,
+      checks: [...record.checks, { name: 'plan-works', verdict: 'pass', message: 'fine' }],
+    };
+  }
   if (scenario.name === 'power-cut' && trialAt === undefined && !has(remedy))
     record = failing(record, 'locks-kept');
   if (Number(settings['pause.seconds']) > detect) record = failing(record, 'no-false-alarm');
@@ -85,11 +133,12 @@ function recordOf({ spec, scenario, trialAt }: RunRequest, world: World): RunRec
 /** Tunes the twin of examples/lost-locks, with calculated runs instead of real ones. */
 export async function tuneModel(tools: Tools, world: World): Promise<Tuning & { trials: string[] }> {
   const { stack, settings } = await plannedTwin(tools, filesOf('lost-locks'), world.set);
-  const original = { stack: { ...stack }, settings } as LabSpec;
+  const original = { name: '', stack: { ...stack }, settings } as LabSpec;
   const trials: string[] = [];
   const runs: Runs = {
     measure: (request) => {
       if (request.title.startsWith('try') && !trials.includes(request.title)) trials.push(request.title);
+      world.asked?.push(request);
       const record = recordOf(request, world);
       return Promise.resolve(
         record && { record, outcome: outcomeOf(record, 'run', request.trialAt !== undefined) },
@@ -102,10 +151,12 @@ export async function tuneModel(tools: Tools, world: World): Promise<Tuning & { 
     variant: (changes) => {
       const set = changes.flatMap((change) => change.set ?? []);
       const name = changes.map(({ change }) => change).join('\n');
+      const hasPlan = world.hasPlan === true && changes.length > 0;
       return Promise.resolve({
         spec: { ...original, name, settings: withAssignments(original, set) },
         flaws: world.flaws?.(changes) ?? [],
-        instructions: { diff: name, needs: [], commands: [], set, unpatched: [] },
+        instructions: { diff: name, ...(hasPlan ? plan : emptyPlan), set, unpatched: [] },
+        route: hasPlan ? { spec: original, isWhole: true, ...rehearsalScenarios(rehearsed) } : undefined,
       });
     },
     acceptsSplitBrain: false,

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -26,6 +26,36 @@ describe('lab report with a tuning', function () {
         expect([code, stdout.split('  ')[0]]).to.deep.equal([1, 'NOT REACHED']);
       }
       expect(existsSync(join(folder, 'lab-results', name, 'report.html'))).to.equal(true);
+    }));
+
+  it('opens one of schema 1, and shows its commands as untried', () =>
+    inFolder(async (folder) => {
+      const {
+        trials: _trials,
+        rehearsal: _rehearsal,
+        startCostSeconds: _cost,
+        withFencing: _fencing,
+        ...tuning
+      } = await tuneModel(tools, {});
+      const instructions = {
+        diff: '+token',
+        needs: [{ on: 'every server', command: 'mkdir /srv/state', restarts: null, why: 'NFS needs it.' }],
+        commands: [{ on: 'one server', command: 'crm resource restart nfsd', restarts: 'nfsd' }],
+        set: [],
+        unpatched: [],
+      };
+      await keep(folder, `${name}/tuning.json`, { ...tuning, schema: 1, instructions });
+      expect((await runLab(folder, ['report', name])).stdout)
+        .to.include('No step of this plan has been tried')
+        .and.not.include('apply.sh');
+      const page = readFileSync(join(folder, 'lab-results', name, 'report.html'), 'utf8');
+      for (const text of [
+        'mkdir /srv/state',
+        'NFS needs it.',
+        'crm resource restart nfsd',
+        'This restarts nfsd',
+      ])
+        expect(page).to.include(text);
     }));
 
   it('says that one has not ended, and leaves it out of all runs', () =>

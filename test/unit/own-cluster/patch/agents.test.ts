@@ -8,7 +8,7 @@ import { edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { clusterOf } from '../../provisioners/twin/planned-twin.ts';
 import { languages, recipes } from './clusters.ts';
-import { patched, setting } from './patched.ts';
+import { patched, setting, commandsOf, ownSteps } from './patched.ts';
 
 describe('a patch, and the agents of the user', function () {
   const tools = storedTools(this, 'patch-agents');
@@ -30,8 +30,10 @@ describe('a patch, and the agents of the user', function () {
   }
 
   async function needsFor(files: Files): Promise<string> {
-    const { needs } = await patched(tools, files, ...(await remediesFor(files)).changes);
-    return needs.map(({ command }) => command).join('\n');
+    const { needs, commands } = await (
+      await patched(tools, files, ...(await remediesFor(files)).changes)
+    ).plan();
+    return [...needs, ...commands].map(({ command }) => command).join('\n');
   }
 
   describe('the folder of portblock', () => {
@@ -135,7 +137,7 @@ describe('a patch, and the agents of the user', function () {
         'nfsd.nfs_shared_infodir=/srv/nfs/nfsinfo',
       ]);
       expect(await needsFor(withAgents('4.10.0', sharing))).to.match(
-        /^crm_resource --show-metadata ocf:heartbeat:nfsserver \| grep .*nfs_server_scope/,
+        /^crm_resource --show-metadata ocf:heartbeat:nfsserver \| grep .*nfs_server_scope/m,
       );
     });
 
@@ -187,8 +189,8 @@ describe('a patch, and the agents of the user', function () {
 
   it('adds a resource to a group in a way that every pcs knows', async () => {
     const inPcs = Object.values(languages).find((each) => Object.values(each).join().includes('pcs -f'));
-    const { commands, diff, unpatched } = await patched(tools, inPcs ?? {}, ...recipes);
-    const text = commands.map(({ command }) => command).join('\n');
+    const { diff, unpatched, plan } = await patched(tools, inPcs ?? {}, ...recipes);
+    const text = (await commandsOf({ plan })).join('\n');
     expect(text).to.match(
       /create address-block .* --disabled\npcs resource group add service address-block --before address\npcs resource enable address-block$/m,
     );
@@ -198,13 +200,16 @@ describe('a patch, and the agents of the user', function () {
 
   it('shortens the lease in nfsd_args, waits, and only then shortens the grace period', async () => {
     const files = crm('nfsd nfsserver', '$& params nfsd_args="-L 80 -G 100"');
-    const { commands } = await patched(tools, files, setting('nfs.graceTime=30', 'nfs.leaseTime=20'));
-    expect(commands.map(({ command }) => command)).to.deep.equal([
-      'nfsconf --set nfsd lease-time 20',
-      "crm_resource --resource nfsd --set-parameter nfsd_args --parameter-value='-L 20 -G 100'",
-      'crm_resource --wait && sleep 100',
-      'nfsconf --set nfsd grace-time 30',
-      "crm_resource --resource nfsd --set-parameter nfsd_args --parameter-value='-L 20 -G 30'",
+    const patch = await patched(tools, files, setting('nfs.graceTime=30', 'nfs.leaseTime=20'));
+    const steps = ownSteps((await patch.plan()).commands).filter(
+      ({ title }) => !title.includes('maintenance'),
+    );
+    expect(steps.map(({ stage, command }) => `${stage}: ${command.split('\n')[0]}`)).to.deep.equal([
+      '1: nfsconf --file /etc/nfs.conf --set nfsd lease-time 20',
+      "1: crm_resource --resource nfsd --set-parameter nfsd_args --parameter-value='-L 20 -G 100'",
+      '1: sleep 100',
+      '2: nfsconf --file /etc/nfs.conf --set nfsd grace-time 30',
+      "2: crm_resource --resource nfsd --set-parameter nfsd_args --parameter-value='-L 20 -G 30'",
     ]);
   });
 

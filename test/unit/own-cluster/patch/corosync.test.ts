@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { below, edited, filesOf } from '../../../own-clusters/files.ts';
+import { below, edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { plannedTwin } from '../../provisioners/twin/planned-twin.ts';
 import { changedLines, patched, setting } from './patched.ts';
@@ -10,20 +10,26 @@ describe("a patch of Corosync's timers", function () {
   const withVersion = (version: number) =>
     edited(filesOf('lost-locks'), 'corosync.conf', 'version: 2', `$&\n    config_version: ${version}`);
 
+  const stepsFor = async (files: Files, token: number) => {
+    const { commands } = await (await patched(tools, files, setting(`token=${token}`))).plan();
+    return commands.filter(({ command }) => command.startsWith('corosync-'));
+  };
+
   it('reloads twice, and then checks the values of a fresh start on every server', async () => {
-    const { commands } = await patched(tools, filesOf('three-nodes'), setting('token=2350'));
-    expect(commands.map(({ on }) => on)).to.deep.equal(['one server', 'every server']);
-    expect(commands[0]?.command).to.equal(twice);
-    expect(commands[1]?.command).to.include(
+    const steps = await stepsFor(filesOf('three-nodes'), 2350);
+    expect(steps.map(({ on }) => on)).to.deep.equal(['one server', 'every server']);
+    expect(steps[0]?.command).to.equal(twice);
+    expect(steps[1]?.command).to.include(
       '(token .* 3000|consensus .* 3600|interval .* 750|timeout .* 1500)$',
     );
   });
 
   it('does what a running twin does for --set token', async () => {
     const { stack, settings } = await plannedTwin(tools, filesOf('lost-locks'), { token: 2000 });
-    const { commands } = await patched(tools, filesOf('lost-locks'), setting('token=2000'));
-    const steps = JSON.stringify(stack.live?.steps(settings, ['token']));
-    for (const { command } of commands) expect(steps).to.include(JSON.stringify(command));
+    const ofTwin = JSON.stringify(stack.live?.steps(settings, ['token']));
+    const steps = await stepsFor(filesOf('lost-locks'), 2000);
+    expect(steps).to.have.length(2);
+    for (const { command } of steps) expect(ofTwin).to.include(JSON.stringify(command));
   });
 
   it('raises config_version once', async () => {

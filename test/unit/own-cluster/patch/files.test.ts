@@ -7,7 +7,7 @@ import { writePatch } from '../../../../lab/own-cluster/patch/write-patch.ts';
 import { edited, filesOf, folderWith } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { awkwardFiles, inCrm } from './clusters.ts';
-import { changedLines, filesIn, patched, setting } from './patched.ts';
+import { changedLines, filesIn, patched, setting, commandsOf } from './patched.ts';
 
 describe("a patch and the user's files", function () {
   const tools = storedTools(this, 'patch-files');
@@ -94,10 +94,8 @@ describe("a patch and the user's files", function () {
         },
       ]);
       expect(patch.set).to.include('power.pcmk_delay_base=5s');
-      expect(patch.commands.map(({ command }) => command)).to.include(
-        'crm resource param power set pcmk_delay_base 5s',
-      );
-      expect(patch.diff + JSON.stringify([patch.commands, patch.needs])).not.to.include(password);
+      expect(await commandsOf(patch)).to.include('crm resource param power set pcmk_delay_base 5s');
+      expect(patch.diff + JSON.stringify(await patch.plan())).not.to.include(password);
     });
 
   const around = (before: string, rest: string, after: string) => ({
@@ -132,7 +130,7 @@ describe("a patch and the user's files", function () {
         'The patch would have to show a line of ha.cf that has a comment that may hold a password.',
       ]);
       expect(patch.set).to.include('deadtime=6');
-      expect(patch.diff + JSON.stringify([patch.commands, patch.needs])).not.to.include('sesame');
+      expect(patch.diff + JSON.stringify(await patch.plan())).not.to.include('sesame');
     });
 
   it('does not take the path of a password script for a secret', async () => {
@@ -143,7 +141,9 @@ describe("a patch and the user's files", function () {
   it('lets the last of two values count', async () => {
     const patch = await patched(tools, heartbeat, setting('deadtime=6'), setting('deadtime=8'));
     expect(changedLines(patch.diff)[1]).to.equal('+deadtime 8 # seconds');
-    expect(patch.commands[0]?.why).not.to.include('deadtime 6');
+    expect((await commandsOf(patch)).join())
+      .to.include('deadtime 8')
+      .and.not.include('deadtime 6');
   });
 
   it('refuses a value that could break out of its line', async () => {

@@ -14,7 +14,7 @@ import {
   recipes,
   withoutGroup,
 } from './clusters.ts';
-import { changedLines, patched, setting } from './patched.ts';
+import { changedLines, patched, setting, commandsOf } from './patched.ts';
 
 describe('the languages of a patch', function () {
   const tools = storedTools(this, 'patch-languages');
@@ -156,9 +156,7 @@ describe('the languages of a patch', function () {
     );
     expect(patch.diff).to.equal('');
     expect(patch.unpatched).to.have.length(3);
-    expect(patch.commands.map(({ command }) => command)).to.include(
-      'pcs resource group add service address --after share',
-    );
+    expect(await commandsOf(patch)).to.include('pcs resource group add service address --after share');
     const twin = await plannedTwin(tools, patch.files, settingsOf(patch.set));
     expect(twin.settings['nfsd.nfs_shared_infodir']).to.equal('/srv/nfs/nfsinfo');
     expect(await startOrder(patch.files, 'address-unblock')).to.deep.equal([

@@ -9,7 +9,7 @@ import { parseXml } from '../../../../lab/util/xml/parse.ts';
 import { below, edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { inPcsConfig } from '../../own-cluster/patch/clusters.ts';
-import { patched, setting } from '../../own-cluster/patch/patched.ts';
+import { patched, setting, commandsOf } from '../../own-cluster/patch/patched.ts';
 import { expectSameTwin } from './both-ways.ts';
 import { plannedTwin } from './planned-twin.ts';
 
@@ -74,8 +74,8 @@ describe('the settings of a twin', function () {
   });
 
   it('have commands that change the monitor of Master, and add none', async () => {
-    const { commands } = await patched(tools, withMaster, setting('disk.monitor-Promoted.timeout=45s'));
-    expect(commands.map(({ command }) => command)).to.deep.equal([
+    const patch = await patched(tools, withMaster, setting('disk.monitor-Promoted.timeout=45s'));
+    expect(await commandsOf(patch)).to.deep.equal([
       `cibadmin --modify --xml-text '<op id="disk-monitor-29s" timeout="45s"/>'`,
     ]);
   });
