@@ -45,7 +45,9 @@ export function holdingPeriodsOf(events: readonly TimelineEvent[], endMs: number
   );
   const reported = Object.entries(reports).flatMap(([begins, { ends, of }]) =>
     bySubject(inOrder, [begins, ends]).flatMap((changes) =>
-      reportedPeriods(of, begins, changes, losses, endMs),
+      reportedPeriods(of, begins, changes, losses, endMs).map((period) =>
+        untilSeenDemoted(period, losses, inOrder),
+      ),
     ),
   );
   const seenOnWire = Object.entries(networkEvents).flatMap(([kind, of]) =>
@@ -141,6 +143,25 @@ function reportedPeriods(
     });
   }
   return periods;
+}
+
+/**
+ * A server that shuts down may stop reporting before it demotes its replica. Its period would then last until it is
+ * lost, so the last word of its peer counts. DRBD 8.4 has only one peer, and calls it so.
+ */
+function untilSeenDemoted(
+  period: HoldingPeriod,
+  losses: readonly Loss[],
+  events: readonly TimelineEvent[],
+): HoldingPeriod {
+  const { of, node, subject, fromMs, toMs } = period;
+  if (of !== 'replica' || !losses.some((loss) => loss.node === node && loss.atMs === toMs)) return period;
+  const last = events
+    .filter(
+      (event) => event.node !== node && event.subject === subject && event.atMs > fromMs && event.atMs < toMs,
+    )
+    .findLast(({ text }) => / conn-name:peer .*\brole:(?:Primary|Secondary)/.test(text));
+  return last?.text.includes('role:Secondary') === true ? { ...period, toMs: last.atMs } : period;
 }
 
 function untilLost(node: string, fromMs: number, toMs: number, losses: readonly Loss[]): number {

@@ -262,6 +262,19 @@ describe('tenures of the replica', () => {
     ]);
   });
 
+  it('end when the peer sees the demotion, if a server that shuts down no longer reports it', () => {
+    const seen = (peerRole: string, atMs: number): TimelineEvent => ({
+      ...role('demoted', 'nfs02', atMs),
+      kind: 'log',
+      text: `change connection name:r0 peer-node-id:0 conn-name:peer role:${peerRole}`,
+    });
+    const endWith = (...events: TimelineEvent[]) =>
+      holdingPeriodsOf([role('promoted', 'nfs01', 0), lost('nfs01', 9000), ...events], endMs)[0]?.toMs;
+    expect(endWith(seen('Primary', 1), seen('Secondary', 8000))).to.equal(8000);
+    expect(endWith(seen('Secondary', 1), seen('Primary', 2))).to.equal(9000);
+    expect(endWith(seen('Primary', 1), seen('Unknown', 8000))).to.equal(9000);
+  });
+
   it('do not double when a promotion is told twice', () => {
     const events = [role('promoted', 'nfs01', 0), role('promoted', 'nfs01', 10)];
     expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([['nfs01', 0, endMs]]);
