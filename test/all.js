@@ -110,6 +110,9 @@ const windows = [
 ];
 /** Its servers run in real time, so it does not yield. The test of the memory takes over an hour. */
 const drills = suite('drills', '(?!the memory)').slice(1);
+/** The tuning runs the twin of that example too. */
+const notInOwnClusters =
+  hasAllSuites && !isComplete ? 'a tuning of|examples/keepalived passes' : 'a tuning of';
 const withAllSuites = (...suites) => (hasAllSuites ? suites : []);
 
 /**
@@ -123,7 +126,7 @@ const linuxSuites = () => [
   hasAllSuites
     ? ['virtual time and workers', suite('virtual-time')]
     : ['a hunt', suite('virtual-time', 'a hunt finds')],
-  ['own clusters: audit and twins', suite('own-clusters', '(?!a tuning of)')],
+  ['own clusters: audit and twins', suite('own-clusters', `(?!${notInOwnClusters})`)],
   ...withAllSuites(
     ['a tuning', suite('own-clusters', 'a tuning of')],
     ['every fault in a real cluster', suite('contract')],

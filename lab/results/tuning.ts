@@ -84,7 +84,7 @@ export const StageCost = z.strictObject({
   stallSeconds: z.number(),
   /** How many writes or requests failed. */
   errors: z.int(),
-  /** `untested` without NFS, or if the lock was lost earlier in the run. */
+  /** `untested` without NFS, or if the lock was lost earlier in the run, or at an unknown time. */
   locks: z.enum(['kept', 'lost', 'untested']),
 });
 export type StageCost = z.infer<typeof StageCost>;

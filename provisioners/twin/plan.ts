@@ -6,7 +6,7 @@ import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { listensCommand } from '../model/parts.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { file, wait } from '../parts/guest/steps.ts';
-import { correctionSteps, correctsAgents } from './machines/corrections.ts';
+import { correctionSteps, correctsAgents, leftoverSteps } from './machines/corrections.ts';
 import type { Design } from './design.ts';
 import { mountPointsOf } from './layout/layout.ts';
 import { machinesSection } from './machines/machines.ts';
@@ -70,7 +70,10 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       ...prepared.flatMap(({ initialData }) => initialData),
       ...tickleFolders.map(({ folder }) => `mkdir -p ${folder}`),
     ]),
-    { title: manager.title, steps: manager.steps(settings, secrets, servesCommand(design)) },
+    {
+      title: manager.title,
+      steps: [...manager.steps(settings, secrets, servesCommand(design)), ...leftoverSteps(design, settings)],
+    },
     // Clients with a mount (`attach`) stay connected. Wait until portblock has saved their connections, which
     // it resets after a failover. Other clients do not stay connected.
     {

@@ -51,7 +51,8 @@ main li{margin-top:.5rem}
 main pre{white-space:pre-wrap;overflow-wrap:anywhere}
 .step{break-inside:avoid;margin-top:1rem}
 .step p{margin:.3rem 0}
-.step pre{margin:.2rem 0}`;
+.step pre{margin:.2rem 0}
+@media print{[id^=stage-],[id^=undo-]{break-before:page}}`;
 
 export function renderTuningHtml(tuning: Tuning): string {
   return pageText(tuningDocument(tuning), {
@@ -211,7 +212,7 @@ function remainingSections({ goal, proof, offers, verdict }: Tuning): Content {
   const offerSection = section(title, list(items, { marker: 'dash' }), { id: 'offers' });
   const worst = worstOutcome(proof.flatMap(({ after }) => after));
   const stall = worst?.stallSeconds ?? 0;
-  if (worst === undefined || verdict === 'unknown' || stall <= (goal.maxStallSeconds ?? Infinity))
+  if (worst === undefined || verdict !== 'fail' || stall <= (goal.maxStallSeconds ?? Infinity))
     return except('terminal', offerSection);
   const rows = worst.phases
     .filter(({ seconds }) => seconds >= 0.1)

@@ -123,11 +123,16 @@ export function outcomeText(outcomes: readonly Outcome[]): string {
 }
 
 /** The caveats of the result: what it assumes, and the stand-ins of the twin on which its runs depended. */
-export function cautionsOf({ assumptions, proof, verdict }: Tuning): string[] {
+export function cautionsOf({ assumptions, proof, verdict, rehearsal }: Tuning): string[] {
   const standIns = [...new Set(proof.flatMap(({ after }) => after).flatMap(({ restsOn }) => restsOn))];
   const cut = proof.find(({ role }) => role === 'cut');
   const isCutAccepted = verdict === 'pass' && failedChecks(cut?.after ?? []).length > 0;
+  const inReboot = failedChecks([rehearsal?.reboot ?? []].flat()).filter(({ name }) => name !== 'plan-works');
   return [
+    ...inReboot.map(
+      ({ name }) =>
+        `The reboots of the changed twin failed ${name}. To see whether they do without the changes, run the scenario rolling-reboot.`,
+    ),
     ...(isCutAccepted ? [`${cut?.scenario ?? ''} still fails, which lab.yaml accepts with no-fencing.`] : []),
     ...assumptions,
     ...(standIns.length === 0 ? [] : [`The proof rests on ${standIns.join('; ')}.`]),

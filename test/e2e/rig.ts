@@ -27,7 +27,8 @@ export function startLab(args: readonly string[], input?: string, env: Record<st
     env: { LAB_PROVIDER: 'qemu', NO_COLOR: '1', ...env },
     reject: false,
     ...(input === undefined ? { stdin: 'ignore' } : { input }),
-    timeout: 25 * 60_000,
+    // A tuning on a slow host needs most of this.
+    timeout: 50 * 60_000,
     maxBuffer: 100_000_000,
   });
 }

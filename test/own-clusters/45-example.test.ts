@@ -26,7 +26,8 @@ describe('examples/keepalived', () => {
   });
 });
 
-describe('a tuning of examples/keepalived with a slow advert_int', () => {
+describe('a tuning of examples/keepalived with a slow advert_int', function () {
+  this.timeout('50m');
   const files = edited(filesOf('keepalived'), 'keepalived.conf', 'advert_int 1', 'advert_int 3');
   const folder = join(folderWith(below('slow-web', files)), 'slow-web');
 

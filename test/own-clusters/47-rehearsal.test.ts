@@ -29,7 +29,8 @@ const clusters: Record<string, [Files, string[]]> = {
   keepalived: [edited(filesOf('keepalived'), 'keepalived.conf', /nopreempt/, ''), ['advert_int=2']],
 };
 
-describe('a change plan [long]', () => {
+describe('a change plan [long]', function () {
+  this.timeout('1h');
   for (const [name, [files, set]] of Object.entries(clusters))
     it(`is made and undone while clients write, for ${name}`, async () => {
       const rehearsal = await withPlan(name, files, set, ({ runs, variant }) => rehearse(runs, variant, []));
@@ -39,7 +40,9 @@ describe('a change plan [long]', () => {
     });
 });
 
-describe('a change plan with a planted flaw [long]', () => {
+describe('a change plan with a planted flaw [long]', function () {
+  this.timeout('1h');
+
   function withScript(plan: RehearsedPlan, change: (text: string) => string): RehearsedPlan {
     const { 'apply.sh': apply, 'undo.sh': undo } = plan.scripts;
     expect(change(apply)).not.to.equal(apply);

@@ -43,7 +43,7 @@ export async function rehearse(
   const [apply, undo, reboot] = await rehearsalRuns(runs, variant);
   if (apply?.outcome.cameUp === false) return null;
   const { stages = [] } = rehearsedPlans.get(route.apply) ?? {};
-  const judged = [judge(apply?.outcome, []), judgeUndo(undo, crashes), judge(reboot?.outcome, crashes)];
+  const judged = [judge(apply?.outcome, []), judgeUndo(undo, crashes), judgeReboot(reboot?.outcome)];
   const worst =
     judged.find(({ verdict }) => verdict === 'fail') ?? judged.find(({ verdict }) => verdict === 'unknown');
   return {
@@ -63,6 +63,14 @@ function judgeUndo(undo: Measured | undefined, crashes: readonly Outcome[]): Jud
     undo?.record.broken === null && undo.record.windows.some(({ name }) => name === 'failover');
   const neverResumes = crashes.some(({ isOpen }) => isOpen);
   return hasCrashed && neverResumes ? { verdict: 'pass', problem: null } : judge(undo?.outcome, crashes);
+}
+
+/** The unchanged cluster was not rebooted, so nothing shows that the plan has caused any other harm of this run. */
+function judgeReboot(outcome: Outcome | undefined): Judged {
+  return judge(
+    outcome && { ...outcome, checks: outcome.checks.filter(({ name }) => name === 'plan-works') },
+    [],
+  );
 }
 
 /** @param known runs whose harms the cluster has without the plan */
@@ -93,12 +101,11 @@ export function costsOf(
   // A client may get another one's lock only some time after the restart that has freed it.
   const lostMs = locks?.outcome === 'lost' ? (locks.lostMs ?? Infinity) : undefined;
   const begun = lostMs === undefined ? [] : measured.filter(({ startMs }) => startMs <= lostMs);
-  const isLaterLoss = windows.some(
+  const isAfterLastStage = windows.some(
     ({ startMs }) => startMs > (measured.at(-1)?.startMs ?? 0) && startMs <= (locks?.lostMs ?? -1),
   );
-  const loser = isLaterLoss
-    ? undefined
-    : (begun.findLast(({ restartsService }) => restartsService) ?? begun.at(-1));
+  const suspect =
+    begun.findLast(({ restartsService }) => restartsService) ?? (isAfterLastStage ? undefined : begun.at(-1));
   const isTested = locks?.outcome === 'kept' || locks?.outcome === 'lost';
   return measured.map((window) => {
     const { number, startMs, endMs, stallSeconds } = window;
@@ -106,13 +113,13 @@ export function costsOf(
       ({ samples }) =>
         samples.endMs.filter((ms, n) => samples.error[n] !== null && ms >= startMs && ms <= endMs).length,
     );
-    const isAfterLoss = loser !== undefined && startMs > loser.startMs;
-    const kept = isTested && !isAfterLoss ? 'kept' : 'untested';
+    const isKept = isTested && (suspect === undefined || startMs < suspect.startMs);
+    const otherwise = window === suspect && !isAfterLastStage ? 'lost' : 'untested';
     return {
       stage: number,
       stallSeconds: stallSeconds ?? 0,
       errors: sum(errors),
-      locks: window === loser ? 'lost' : kept,
+      locks: isKept ? 'kept' : otherwise,
     };
   });
 }

@@ -24,7 +24,7 @@ import { changePlanOf, routeOf } from './route.ts';
 import { CannotEdit } from '../../own-cluster/formats/edit.ts';
 import { editedCluster } from '../../own-cluster/patch/edits/edited-cluster.ts';
 import { agentSettings, bugsToCorrect } from '../../own-cluster/patch/corrections/needed.ts';
-import { packaged, packagedBugs } from '../../own-cluster/packaged-bugs.ts';
+import { packagedBugs } from '../../own-cluster/packaged-bugs.ts';
 import { correctsAgents } from '../../../provisioners/twin/machines/corrections.ts';
 import { fenceDeviceEdits } from '../../own-cluster/patch/fence-device.ts';
 import type { FileChange } from '../../own-cluster/patch/change.ts';
@@ -78,9 +78,7 @@ function unchangedTwins(
   { configurations }: OwnCluster,
 ): Record<'before' | 'toChange', LabSpec> {
   const toChange = { ...spec, settings: withAssignments(spec, agentSettings(configurations, [])) };
-  // Even without a shared state, the nfsdcld that this agent leaves running can flood the log after a move.
-  const ofNfs = packaged(configurations[0], 'nfsserver').map(() => packagedBugs.nfsAgent);
-  const bugs = [...bugsToCorrect(configurations, []).map((name) => packagedBugs[name]), ...ofNfs];
+  const bugs = bugsToCorrect(configurations, []).map((name) => packagedBugs[name]);
   const isSame = bugs.every(
     (bug) => correctsAgents(spec.settings, bug) === correctsAgents(toChange.settings, bug),
   );

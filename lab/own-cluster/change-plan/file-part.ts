@@ -39,6 +39,7 @@ export function filePart(
         return edits && stepOf(path, edits);
       }),
     );
+  const distinctEdits = [...new Set(site.servers.flatMap(select).map(editText))];
   const [unlikeTwin] = [...byServer].flatMap(([{ twinFile }, edited]) =>
     [...edited].flatMap(([path, edits]) => (fits(edits, twinFile(path)) ? [] : path)),
   );
@@ -52,12 +53,18 @@ export function filePart(
     })),
     steps: perFile((path, { command, after }) => ({
       title: `Edit ${path}`,
+      why: `This writes: ${distinctEdits.join('; ')}.`,
       command,
       check: countsCommand(path, after),
     })),
     undo: files.length === 0 ? [] : [restoreStep(site.backupOf(stage), files)],
     untried: unlikeTwin && `The twin does not have these lines of your ${unlikeTwin}.`,
   };
+}
+
+function editText(edit: FileEdit): string {
+  if (edit.kind === 'haresources') return `${edit.id} after ${edit.after}`;
+  return edit.name === 'nopreempt' ? 'nopreempt, and state BACKUP' : `${edit.name} ${edit.value}`;
 }
 
 function fits({ before }: LineEdits, text: string | undefined): boolean {

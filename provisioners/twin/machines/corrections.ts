@@ -5,6 +5,7 @@ import {
   packagedBugs,
   type BugName,
   type PackagedBug,
+  packaged,
 } from '../../../lab/own-cluster/packaged-bugs.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import type { Place } from '../../../lab/own-cluster/source.ts';
@@ -203,4 +204,12 @@ export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] 
     return correction;
   });
   return [...(copy === undefined ? [] : [portblockStep(nodes)]), ...ofBugs];
+}
+
+/** The service may move once while a twin is built. The packaged agent then leaves nfsdcld in its endless loop. */
+export function leftoverSteps({ configuration, nodes }: Layout, settings: Settings): PlanStep[] {
+  const hasBuggyAgent =
+    packaged(configuration, 'nfsserver').length > 0 && !correctsAgents(settings, packagedBugs.nfsAgent);
+  const stop = 'systemctl is-active --quiet nfs-server || systemctl stop nfsdcld';
+  return hasBuggyAgent ? [run(nodes, 'Stop nfsdcld where NFS does not run', [stop])] : [];
 }

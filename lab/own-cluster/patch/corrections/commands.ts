@@ -60,7 +60,7 @@ export const correctionCommands: Record<BugName, CorrectionCommand> = {
     command: () => guestCommands(fileOf('nfs-agent.sh')).join('\n'),
     check: `${lacksSystemd} || test ! -e ${nfsInitScript} ||\n{ test ! -x ${nfsInitScript} && { systemctl is-active rpc-statd || ! pgrep -x rpc.statd; }; }`,
     files: [nfsInitScript],
-    note: 'The command also hands a running rpc.statd over to systemd. Without that, the active server would be fenced.',
+    note: 'nfsdcld can also flood the log. The command hands a running rpc.statd over to systemd. Without that, the active server would be fenced.',
     restarts: 'only rpc.statd',
   },
   fsidd: {

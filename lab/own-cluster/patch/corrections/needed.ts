@@ -1,7 +1,7 @@
 // Which bugs of Debian's packages a plan corrects, and the settings that give a twin the same.
 import type { Configuration } from '../../cluster.ts';
 import { editsOfKind, type Edit } from '../../formats/edit.ts';
-import { hasBug, mayHaveBug, packagedBugs, type BugName } from '../../packaged-bugs.ts';
+import { hasBug, mayHaveBug, packaged, packagedBugs, type BugName } from '../../packaged-bugs.ts';
 import { withEdits } from '../edits/edited-cluster.ts';
 
 const names = Object.keys(packagedBugs) as BugName[];
@@ -12,6 +12,13 @@ export function bugsToCorrect(servers: readonly Configuration[], edits: readonly
     const patched = withEdits(configuration, editsOfKind(edits, 'param', 'drbd'));
     return names.filter((name) => {
       const bug = packagedBugs[name];
+      // Even without a shared state, the nfsdcld that this agent leaves running can flood the log after a move.
+      if (
+        name === 'nfsAgent' &&
+        packaged(configuration, 'nfsserver').length > 0 &&
+        mayHaveBug(configuration, bug)
+      )
+        return true;
       if (bug.placeIn(patched) === undefined || hasBug(configuration, bug) === false) return false;
       return bug.placeIn(configuration) === undefined || mayHaveBug(configuration, bug);
     });

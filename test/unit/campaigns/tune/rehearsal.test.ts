@@ -50,6 +50,16 @@ describe('the rehearsal of a tuning', function () {
     expect((await tuned({ twist })).rehearsal?.verdict).to.equal('pass');
   });
 
+  it('reports a harm of the reboots, but does not blame the plan for it', async () => {
+    const tuning = await tuned({
+      twist: inRun('plan-reboot', (record) => failing(record, 'never-two-active')),
+    });
+    expect(tuning.rehearsal?.verdict).to.equal('pass');
+    expect(renderTuning(tuning, { colour: false, width: 200 })).to.include(
+      'The reboots of the changed twin failed never-two-active.',
+    );
+  });
+
   it('leaves the proof incomplete if there is no time for the undo', async () => {
     const tuning = await tuned({ twist: inRun('plan-undo', () => undefined) });
     expect([tuning.verdict, tuning.instructions, runnablePlan(tuning)]).to.deep.equal([
@@ -133,7 +143,11 @@ describe('the cost of a stage', () => {
     expect(costsWith(['stage-2', 'stage-1'], 15_000)).to.deep.equal(['2: 0, lost', '1: 2, untested']);
   });
 
-  it('has no lock that the crash after the undo has cost', () => {
-    expect(costsWith(['stage-2', 'stage-1', 'failover'], 25_000)).to.deep.equal(['2: 0, kept', '1: 2, kept']);
+  it('leaves open whether the undo or the crash after it has cost a lock, if the undo has restarted the service', () => {
+    expect(costsWith(['stage-2', 'stage-1', 'failover'], 25_000)).to.deep.equal([
+      '2: 0, untested',
+      '1: 2, untested',
+    ]);
+    expect(costsWith(['stage-1', 'failover'], 15_000)).to.deep.equal(['1: 0, kept']);
   });
 });

@@ -11,7 +11,7 @@ import {
 } from '../../../../lab/results/change-plan.ts';
 import { below, edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
-import { inCrm, recipes } from '../patch/clusters.ts';
+import { inCrm, recipes, onRocky } from '../patch/clusters.ts';
 import { allChanges, ownSteps, patched, setting } from '../patch/patched.ts';
 
 const [lostLocks, heartbeat, keepalived] = ['lost-locks', 'heartbeat-nfs', 'keepalived'].map(filesOf) as [
@@ -82,7 +82,7 @@ describe('a change plan', function () {
 
   it('restores a value that the files have, and removes one that they lack', async () => {
     const { undo } = await planFor(
-      inCrm,
+      onRocky(inCrm),
       'property.stonith-timeout=90s',
       'property.cluster-recheck-interval=60s',
     );
@@ -123,7 +123,7 @@ describe('a change plan', function () {
       ...below('nfs1', lostLocks),
       ...below('nfs2', edited(lostLocks, 'corosync.conf', 'token: 3000', 'token: 4000')),
     };
-    expect(titlesOf((await planFor(files, 'token=4000')).commands)[0]).to.equal(
+    expect(titlesOf((await planFor(onRocky(files), 'token=4000')).commands)[0]).to.equal(
       'Edit /etc/corosync/corosync.conf: nfs1',
     );
     const { commands } = await planFor(filesOf('three-nodes'), 'drbd.ping-int=5');
@@ -148,7 +148,7 @@ describe('a change plan', function () {
 
   it('shortens the lease before the grace period, and gives the clients a stage of their own', async () => {
     const plan = await planFor(
-      lostLocks,
+      onRocky(lostLocks),
       'nfs.graceTime=30',
       'nfs.leaseTime=20',
       'nfs.mountOptions=hard,timeo=100',

@@ -7,7 +7,7 @@ import { remediesOf } from '../../../../lab/own-cluster/patch/remedies.ts';
 import { edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { clusterOf } from '../../provisioners/twin/planned-twin.ts';
-import { languages, recipes } from './clusters.ts';
+import { languages, recipes, onRocky } from './clusters.ts';
 import { patched, setting, commandsOf, ownSteps } from './patched.ts';
 
 describe('a patch, and the agents of the user', function () {
@@ -200,7 +200,7 @@ describe('a patch, and the agents of the user', function () {
 
   it('shortens the lease in nfsd_args, waits, and only then shortens the grace period', async () => {
     const files = crm('nfsd nfsserver', '$& params nfsd_args="-L 80 -G 100"');
-    const patch = await patched(tools, files, setting('nfs.graceTime=30', 'nfs.leaseTime=20'));
+    const patch = await patched(tools, onRocky(files), setting('nfs.graceTime=30', 'nfs.leaseTime=20'));
     const steps = ownSteps((await patch.plan()).commands).filter(
       ({ title }) => !title.includes('maintenance'),
     );

@@ -215,3 +215,9 @@ export const awkwardFiles: Record<string, AwkwardFiles> = {
     'setup.sh': `#!/bin/sh\necho deadtime 12\ncat >/etc/ha.d/ha.cf <<END\n${text}END\ncat >/etc/motd <<END\ndeadtime 12\nEND\n`,
   })),
 };
+
+/** Returns the files of a system without the bugs of Debian, so that a plan has no corrections. */
+export const onRocky = (files: Files): Files => ({
+  ...files,
+  'etc/os-release': 'PRETTY_NAME="Rocky Linux 9.4"\n',
+});

@@ -8,7 +8,7 @@ import { edited, filesOf, waitingForLease, type Files } from '../../../own-clust
 import { storedTools } from '../../audit/stored-tools.ts';
 import { clusterOf, plannedTwin } from '../../provisioners/twin/planned-twin.ts';
 import { inCrm } from './clusters.ts';
-import { allChanges, audited, patched, commandsOf } from './patched.ts';
+import { allChanges, audited, patched, commandsOf, setting } from './patched.ts';
 import { portblockCopyCommands } from '../../../../lab/software/pacemaker/portblock.ts';
 
 describe('the changes of a patch', function () {
@@ -184,6 +184,16 @@ describe('the changes of a patch', function () {
       expect(needed).not.to.match(/sed -i '|chmod 644/);
       expect(needed).to.include(portblockCopyCommands.join('\n'));
       expect(diff).to.include('address-block ocf:lab:portblock');
+    });
+
+    it('corrects nfsserver with any change, and ends the loop of its nfsdcld in a twin that has the bug', async () => {
+      const patch = await patched(tools, lostLocks, setting('token=2000'));
+      expect(patch.set).to.deep.equal(['agents=packaged', 'corrections=nfsAgent']);
+      expect((await commandsOf(patch)).join()).to.include('chmod 644');
+      expect((await plannedTwin(tools, lostLocks, { agents: 'packaged' })).commands).to.include(
+        'stop nfsdcld',
+      );
+      expect((await plannedTwin(tools, lostLocks)).commands).not.to.include('stop nfsdcld');
     });
 
     it("keeps the bugs that 'corrections' does not list", async () => {

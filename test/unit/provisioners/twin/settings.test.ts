@@ -8,7 +8,7 @@ import { attribute, type Element } from '../../../../lab/util/xml/element.ts';
 import { parseXml } from '../../../../lab/util/xml/parse.ts';
 import { below, edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
-import { inPcsConfig } from '../../own-cluster/patch/clusters.ts';
+import { inPcsConfig, onRocky } from '../../own-cluster/patch/clusters.ts';
 import { patched, setting, commandsOf } from '../../own-cluster/patch/patched.ts';
 import { expectSameTwin } from './both-ways.ts';
 import { plannedTwin } from './planned-twin.ts';
@@ -74,7 +74,7 @@ describe('the settings of a twin', function () {
   });
 
   it('have commands that change the monitor of Master, and add none', async () => {
-    const patch = await patched(tools, withMaster, setting('disk.monitor-Promoted.timeout=45s'));
+    const patch = await patched(tools, onRocky(withMaster), setting('disk.monitor-Promoted.timeout=45s'));
     expect(await commandsOf(patch)).to.deep.equal([
       `cibadmin --modify --xml-text '<op id="disk-monitor-29s" timeout="45s"/>'`,
     ]);
