@@ -8,6 +8,7 @@ import { isSameNode, nodeLists, shortName } from '../../../lab/own-cluster/nodes
 import { pacemakerKinds, firstLineOf, valueOf, type Option } from '../../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from '../basics/input.ts';
 import { always } from '../basics/occasions.ts';
+import { roles } from '../../../lab/results/hunts/hunt-steps.ts';
 
 export interface Server {
   /** Its name in commands and reports: the host name in lower case, without the domain. */
@@ -34,7 +35,7 @@ type ServersInput = Pick<Input, 'configuration' | 'mainFile' | 'addCaveat'>;
 export function serversOf({ configurations }: OwnCluster, input: ServersInput): Servers {
   const { configuration } = input;
   ensureKeepalivedPair(configurations, input);
-  const hosts = hostNames(input);
+  const hosts = hostNames(input, namesOfFolders(configurations));
   const names = hosts.map((host) => shortName(host).replaceAll('_', '-').replace(/^\d/, 'n$&').slice(0, 29));
   const entries = sectionsOf(configuration.corosync, 'nodelist.node').map(({ options }) => options);
   const refersTo = (name: string, host: string): boolean =>
@@ -106,7 +107,27 @@ export function entryName(entry: readonly Option[]): string | undefined {
   );
 }
 
-function hostNames({ configuration, mainFile, addCaveat }: ServersInput): string[] {
+/**
+ * Returns the names that the user has given to the servers outside their configuration: in a hostname file, or as
+ * the name of a folder. Returns none unless each server has a name of its own.
+ */
+function namesOfFolders(configurations: readonly Configuration[]): string[] {
+  const names = configurations.map(
+    ({ folder, sources }) => sources.find(({ kind }) => kind === 'hostname')?.text.trim() ?? basename(folder),
+  );
+  // A scenario could not tell a server from the role of the same name.
+  const isUsable = (name: string): boolean =>
+    /^[a-z][a-z\d-]*(?:\.[a-z\d-]+){2,}$|^[a-z][a-z\d-]*$/i.test(name) &&
+    !roles.some((role) => role === name.toLowerCase());
+  return names.length > 1 && names.every(isUsable) && new Set(names.map(shortName)).size === names.length
+    ? names
+    : [];
+}
+
+function hostNames(
+  { configuration, mainFile, addCaveat }: ServersInput,
+  ofFolders: readonly string[],
+): string[] {
   const lists = nodeLists(configuration);
   const entries = sectionsOf(configuration.corosync, 'nodelist.node');
   const [limit, rule] =
@@ -132,6 +153,7 @@ function hostNames({ configuration, mainFile, addCaveat }: ServersInput): string
     entries.flatMap(({ options }) => entryName(options) ?? []),
     [...new Set(configuration.haresources?.map(({ node }) => node))],
   ].filter((list) => list.length > 0);
+  if (first.length === 0 && ofFolders.length === Math.max(2, entries.length)) return [...ofFolders];
   const count = Math.max(2, first.length, entries.length, ...lists.map(({ length }) => length));
   if (count > limit) throw new NoTwinError(mainFile, `this cluster has ${count} nodes`, rule);
   const longest = others.find(({ length }) => length === count) ?? [];
