@@ -1,7 +1,7 @@
 import type { Configuration } from '../cluster.ts';
 import type { Resource } from '../model/resource.ts';
 import { fenceOutcomeOf, isHypervisorAgent, type FenceOutcome } from '../fence-outcome.ts';
-import { isFencingOff, isFencingUnknown, watchdogPropertyOf } from '../fencing.ts';
+import { isFencingOff, isFencingUnknown, watchdogPropertyOf, devicesThatCanFence } from '../fencing.ts';
 import { clusterMembersOf, hasUnknownMembers } from '../nodes.ts';
 import { managerOf, monitorsOf, outermostOf, resourceLinesOf, resourcesOf } from '../resources.ts';
 import { counted } from '../../util/text/counted.ts';
@@ -11,6 +11,7 @@ import { keepsFromStarting, type AuditFinding } from './finding.ts';
 import { words } from '../../util/text/words.ts';
 import { maskRow, type Row } from './summary.ts';
 import { managerFactsOf } from '../managers.ts';
+import { fenceMethodOf } from '../fence-agents.ts';
 
 /** ask-scheduler.py fails only this many services one at a time. The other results may affect each other. */
 const servicesThatFailAlone = 8;
@@ -58,18 +59,27 @@ export function failureOutcomes(
   return rows.map(maskRow);
 }
 
+const needsOperator = 'the rest happens only if an operator confirms that it is off';
+
 function heartbeatRows(configuration: Configuration, findings: readonly AuditFinding[]): Row[] {
   const nodes = clusterMembersOf(configuration).map(({ name }) => name);
   if (managerOf(configuration) !== 'heartbeat' || nodes.length !== 2) return [];
   const lines = resourceLinesOf(configuration);
   const failsBack = findings.some(({ id }) => id === 'fails-back');
+  const devices = (configuration.haCf ?? []).filter(
+    ({ name }) => name === 'stonith' || name === 'stonith_host',
+  );
+  const isManual = devices.some(({ value }) =>
+    value.split(' ').some((type) => fenceMethodOf({ type, params: [] }) === 'operator'),
+  );
+  const condition = isManual ? `${needsOperator}; ` : '';
   return nodes.map((node, n) => {
     const own = lines.filter((line) => line.node.toLowerCase() === node.toLowerCase());
     const ids = own.flatMap(({ resources }) => resources.map(({ id }) => id));
     const other = nodes[1 - n] ?? '';
-    if (ids.length === 0) return [node, `${other} takes over whatever has moved to it`];
+    if (ids.length === 0) return [node, `${condition}${other} takes over whatever has moved to it`];
     const onReturn = failsBack ? 'it takes them back when it returns' : 'nothing moves when it returns';
-    return [node, `${other} takes over ${ids.join(', ')}; ${onReturn}`];
+    return [node, `${condition}${other} takes over ${ids.join(', ')}; ${onReturn}`];
   });
 }
 
@@ -86,9 +96,17 @@ function pacemakerRows(
     if (fencing?.kind === 'impossible' && !members.includes(first.node))
       return [[first.node, 'unknown, because the files do not name all nodes'] as const];
     if (fencing?.kind === 'impossible') return [[first.node, unfenceableText(configuration)] as const];
+    const devices = devicesThatCanFence(configuration, first.node, nodes);
+    const isManual =
+      fencing?.kind === 'fenced' &&
+      devices.length > 0 &&
+      devices.every((each) => fenceMethodOf(each) === 'operator');
     const others = otherPlacements.filter(({ node }) => node === first.node);
     return [
-      [first.node, `${fencingText(first.node, fencing)}; ${takeoverText(first)}`] as const,
+      [
+        first.node,
+        `${isManual ? needsOperator : fencingText(first.node, fencing)}; ${takeoverText(first)}`,
+      ] as const,
       ...others.map(
         (each) => [each.node, `if it runs ${idsOf(resourcesOn(each))}: ${takeoverText(each)}`] as const,
       ),

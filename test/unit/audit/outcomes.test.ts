@@ -37,6 +37,7 @@ describe('what the audit says about failures', function () {
     'null params hostlist="ash yew"': `it is not really fenced, but off reports that it is; ${takeover}`,
     fence_dummy: `it is not really fenced, but off reports that it is; ${takeover}`,
     fence_kdump: `the rest happens only if off (fence_kdump) reports it as fenced; ${takeover}`,
+    'meatware params hostlist="ash yew"': `the rest happens only if an operator confirms that it is off; ${takeover}`,
     'null params hostlist=yew': 'it cannot be fenced, so nothing takes over',
     'fence_xvm params pcmk_host_list=yew': 'it cannot be fenced, so nothing takes over',
   }))
