@@ -154,6 +154,25 @@ const targetWithoutLun: Evidence = ({ record, all, held }, [target = '', ...luns
   return firstErrorsMs.some(lacksLunsAt) && 'clients reached a target without its LUN';
 };
 
+const strandedByCrash: Evidence = ({ isStranded, isBlocked, crashed = '', stalledMs, sole, during }, about) =>
+  isStranded &&
+  !isBlocked &&
+  about.includes(crashed) &&
+  (during('peer-dead', 'fenced', 'fence-confirmed').at(-1)?.atMs ?? Infinity) + reactionMs <
+    (sole?.injectedMs ?? 0) + stalledMs &&
+  `no other server took over from ${crashed}`;
+
+/** Confirms that a server kept the address long after its check had failed, while the clients could not write. */
+function strandedByCheck({ record, held }: Facts, about: readonly string[]): string | undefined {
+  const failure = record.events.find(({ shows, resource = '', node, atMs }) => {
+    const lasts = (fromMs: number, toMs: number): boolean => fromMs <= atMs && toMs > atMs + reactionMs;
+    const isHolder = held('address').some((each) => each.node === node && lasts(each.fromMs, each.toMs));
+    const isStalled = outagesOf(record).some(({ startMs, endMs }) => lasts(startMs, endMs));
+    return shows === 'check-failed' && about.includes(resource) && isHolder && isStalled;
+  });
+  return failure && `${failure.node ?? ''} kept the address although ${failure.resource ?? ''} had failed`;
+}
+
 /**
  * How a run confirms each finding. Unlisted findings either prevent a twin from starting, or cannot occur in
  * a twin.
@@ -239,13 +258,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     (facts.record.scenario === 'planned-switchover' || facts.sole?.effects?.leavesCluster === true) &&
     addressWithoutData(facts) &&
     'the address moved without the disk',
-  'no-takeover': ({ isStranded, isBlocked, crashed = '', stalledMs, sole, during }, about) =>
-    isStranded &&
-    !isBlocked &&
-    about.includes(crashed) &&
-    (during('peer-dead', 'fenced', 'fence-confirmed').at(-1)?.atMs ?? Infinity) + reactionMs <
-      (sole?.injectedMs ?? 0) + stalledMs &&
-    `no other server took over from ${crashed}`,
+  'no-takeover': (facts, about) => strandedByCheck(facts, about) ?? strandedByCrash(facts, about),
   'storage-follows-service': ({ record, moves, isBlocked, stalledMs }) =>
     record.scenario === 'planned-switchover' &&
     stalledMs > reactionMs &&

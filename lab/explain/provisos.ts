@@ -83,11 +83,24 @@ function runningTimers(record: RunRecord): Proviso[] {
       (event) => event.atMs <= endMs && !isStopped(timer, event, endMs, record),
     );
     const secondsLeft = Math.round(((start?.atMs ?? -Infinity) - endMs) / 1000 + seconds);
-    if (secondsLeft <= 0) return [];
+    if (secondsLeft <= 0 || hasExpiredBefore(timer, start, record)) return [];
     const place = record.twin?.lines[setting];
     const text = `${setting}=${String(record.settings[setting] ?? `${seconds}s`)}`;
     return { of: 'timer', text, secondsLeft, ...(place && { file: place.file, line: place.line }) };
   });
+}
+
+/** Returns true if the same timer has run to its end earlier, so that the run does show what follows. */
+function hasExpiredBefore(timer: ClusterTimer, last: TimelineEvent | undefined, record: RunRecord): boolean {
+  // The event that reports the expiry may come a little early.
+  const expiryMs = ({ atMs }: TimelineEvent): number => atMs + 1000 * (timer.seconds - 1);
+  return eventsOf(timer.starts, record).some(
+    (start) =>
+      last !== undefined &&
+      topicOf(start) === topicOf(last) &&
+      expiryMs(start) < last.atMs &&
+      !isStopped(timer, start, expiryMs(start), record),
+  );
 }
 
 function isStopped(timer: ClusterTimer, start: TimelineEvent, endMs: number, record: RunRecord): boolean {

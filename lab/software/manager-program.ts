@@ -107,6 +107,8 @@ interface Remedies {
   unnoticedReadOnly?: Advice;
   /** A server cannot rejoin, because the others run an incompatible version. */
   incompatibleVersion?: Advice;
+  /** A server cannot be fenced, with or without an attempt of a device. */
+  failedFencing?: (server: string, wasTried: boolean) => Advice;
   /** A stop or a health check hangs, and so delays the takeover. */
   hangingOperation?: Advice;
 }

@@ -12,6 +12,7 @@ import {
   resourceBegunIn,
 } from './pacemaker/log.ts';
 import { wordings } from './programs.ts';
+import { lastLinesOfUnit } from './failed-units.ts';
 
 /** Returns the lines that best explain why a cluster did not start, each as a sentence. */
 export function quotesOfStart(lines: readonly LogLine[], resource: string | undefined): string[] {
@@ -33,7 +34,7 @@ export function quotesOfStart(lines: readonly LogLine[], resource: string | unde
     return !isNormalProbeResult(result ? result.text : line.text);
   });
   // A cluster manager repeats an agent's error in several forms, so prefer the original message.
-  const last = resource === undefined ? lastLinesOfUnit(relevant, lines) : [];
+  const last = resource === undefined ? failuresOfUnits(relevant, lines) : [];
   const reasons = last.length > 0 ? last.map(reasonOf) : reasonsIn(relevant, Infinity, resource);
   const hasAgentMessage = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
   return reasons
@@ -42,20 +43,12 @@ export function quotesOfStart(lines: readonly LogLine[], resource: string | unde
     .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);
 }
 
-/**
- * If a unit has failed, returns what its program logged in the second before: its errors, or else its last
- * two lines.
- */
-function lastLinesOfUnit(errors: readonly LogLine[], all: readonly LogLine[]): LogLine[] {
-  return errors.flatMap((failure) => {
-    const unit = failedUnitIn(failure.text);
-    if (unit === undefined) return [];
-    const isNear = ({ node, atMs, text }: LogLine): boolean =>
-      node === failure.node &&
-      Math.abs(failure.atMs - atMs) < 1000 &&
-      text.startsWith(`${unit}: `) &&
-      !/\bwarning:/.test(text);
-    const last = errors.some(isNear) ? errors.filter(isNear) : all.filter(isNear).slice(-2);
-    return last.length === 0 ? [] : [...last, failure];
-  });
+/** Returns each failure of a unit, after what its program logged last. */
+function failuresOfUnits(errors: readonly LogLine[], all: readonly LogLine[]): LogLine[] {
+  return errors
+    .filter(({ text }) => failedUnitIn(text) !== undefined)
+    .flatMap((failure) => {
+      const last = lastLinesOfUnit(failure, all);
+      return last.length === 0 ? [] : [...last, failure];
+    });
 }

@@ -38,7 +38,10 @@ export function auditsOf(cluster: OwnCluster, askTools: AskTools | undefined): A
 
 const aboutServers = ['no-fencing', 'fence-delay-eats-timeout', 'no-takeover'];
 
-/** Returns the findings that a run of the twin can confirm, as its record keeps them. */
+/**
+ * Returns the findings that a run of the twin can confirm, as its record keeps them. If one names the part that must
+ * fail, a scenario of the user's may do that.
+ */
 export function keptFindings(
   findings: readonly AuditFinding[],
   servers: Servers,
@@ -48,7 +51,7 @@ export function keptFindings(
     settings.some(({ name }) => assignment.startsWith(`${name}=`));
   const machineName = (name: string): string => serverNamed(servers, name)?.node ?? name;
   return findings
-    .filter(({ isNotReproducedByTwin }) => isNotReproducedByTwin !== true)
+    .filter(({ isNotReproducedByTwin, about }) => isNotReproducedByTwin !== true || about !== undefined)
     .map(({ id, file, line, message, remedy, about, set }) => ({
       id,
       file,

@@ -115,6 +115,13 @@ function mainInspectionOf(record: RunRecord): OutageInspection | undefined {
   return first ?? (record.verdict === 'pass' ? undefined : record.inspections?.outages[0]);
 }
 
+/** Returns e.g. `gone from /etc/hosts: 192.0.2.11 db1`. */
+export function differenceInWords(difference: Difference): string {
+  return rowsOf([difference])
+    .map(({ what, text }) => `${what}: ${text}`)
+    .join();
+}
+
 function rowsOf(differences: readonly Difference[]): InspectionRow[] {
   return Object.entries(labels).flatMap(([topic, [added, missing]]) => {
     const ofTopic = differences.filter((each) => each.topic === topic && !isToldBetter(each, differences));

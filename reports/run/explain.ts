@@ -23,6 +23,7 @@ import { splitBrainAdvice } from '../../lab/advice/split-brain.ts';
 import type { Saving } from '../../lab/advice/saving.ts';
 import type { Advice } from '../../lab/results/advice.ts';
 import { ineffectiveSettings, type IneffectiveSetting } from '../../lab/advice/ineffective-settings.ts';
+import { suspectedFindings, type SuspectedFinding } from '../../lab/advice/suspected-findings.ts';
 
 /**
  * A run in sentences, for `lab explain --json`. It contains unescaped text from guests, so escape it
@@ -48,6 +49,8 @@ export interface Explanation extends Pick<RunRecord, 'startedAt' | 'stack' | 'sc
   remedies: Advice[];
   /** The audit findings that the run has confirmed. */
   findings: ConfirmedFinding[];
+  /** The audit findings about the part that failed, if the run has confirmed none. */
+  suspects: SuspectedFinding[];
   windows: ExplainedWindow[];
   /** The longest time in which no client could lock a file; null if every request was answered promptly. */
   locking: { seconds: number; open: boolean; parts: ExplainedPart[] } | null;
@@ -103,6 +106,7 @@ export function explain(record: RunRecord): Explanation {
     inspections: inspectionViewsOf(record),
     remedies: remediesOf(record),
     findings: confirmedFindings(record),
+    suspects: suspectedFindings(record),
     windows: record.windows.map((window) => explainWindow(window, record)),
     locking: wait === undefined ? null : { seconds: wait.seconds, open: wait.open, parts: lockPartsOf(wait) },
     savings: savingsOf(record),

@@ -7,6 +7,7 @@ import type { RunRecord, Window } from '../../lab/results/record.ts';
 import { gapsOfRun } from '../../lab/results/clients/stalls-outside-windows.ts';
 import { loopUntilRepair } from '../../lab/explain/loops/loop-at-repair.ts';
 import { shortSeconds } from '../../lab/results/figures.ts';
+import { moment } from '../shared/figures.ts';
 
 /**
  * Says when lab stepped in during an outage, and what its repair achieved; empty if no client was waiting for
@@ -40,7 +41,7 @@ export function includesRepairSentence(window: Window, record: RunRecord): strin
 export function loopSentences(record: RunRecord): string[] {
   const loop = record.events.find(({ kind }) => kind === 'repeats');
   if (loop === undefined) return [];
-  const repeated = `The cluster repeated itself: ${loop.text}.`;
+  const repeated = `By ${moment(loop.atMs)} into the run, the cluster had repeated itself: ${loop.text}.`;
   // If clients were blocked at the repair, `steppedInSentence` gives its time.
   const untilRepair = stallsUntilRepair(record).length > 0 ? undefined : loopUntilRepair(record);
   if (untilRepair === undefined) return [repeated];

@@ -22,18 +22,15 @@ export function lengthOf(outage: Outage, record: RunRecord): string {
   return `${outage.open ? 'at least ' : ''}${shortSeconds(outage.seconds)}`;
 }
 
-export function stallSentences(record: RunRecord): string[] {
+export function stallSentences(record: RunRecord): { main: string[]; others?: string[] } {
   const outages = outagesOf(record);
   const main = mainOutage(record);
   if (main === undefined) {
-    if (record.clients.every(({ acknowledged }) => acknowledged === 0)) return ['No write was acknowledged.'];
-    if (worstOf(record.windows) === undefined) return ['No stall was measured.'];
-    return [
-      `${whatStalls(
-        record,
-        record.clients.map(({ name }) => name),
-      )} stall for less than a second.`,
-    ];
+    if (record.clients.every(({ acknowledged }) => acknowledged === 0))
+      return { main: ['No write was acknowledged.'] };
+    if (worstOf(record.windows) === undefined) return { main: ['No stall was measured.'] };
+    const clients = record.clients.map(({ name }) => name);
+    return { main: [`${whatStalls(record, clients)} stall for less than a second.`] };
   }
   const subjectOf = (some: readonly Outage[]): string =>
     whatStalls(
@@ -49,33 +46,29 @@ export function stallSentences(record: RunRecord): string[] {
       : '');
   const needsNoCause = (each: Outage): boolean => (seesOnlyClients(record) ? !each.open : each.isClean);
   if (outages.every((each) => needsNoCause(each) && !hasSteppedIn(each)) && !failedStallCheck(record))
-    return [
-      `${subjectOf(outages)} stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`,
-    ];
+    return {
+      main: [
+        `${subjectOf(outages)} stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`,
+      ],
+    };
   const others = outages.filter((each) => each !== main);
   const services = [...new Set(others.flatMap(({ service }) => service ?? []))];
   const toOthers = services.length === 0 ? '' : ` to ${services.join(' or ')}`;
   const keysOf = ({ causes }: Outage): string => causes.map(causeKey).join();
   const sameCause = main.causes.length > 0 && others.every((each) => keysOf(each) === keysOf(main));
-  return [
-    `${subjectOf([main])}${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause(main, record)}.`,
-    ...evidenceSentences(main),
-    ...(main.open && !hasSteppedIn(main) ? ['They are still stalled at the end of the run.'] : []),
-    ...(others.length === 0
-      ? []
-      : [
-          `${subjectOf(others)}${toOthers} also stall for ${clauses(others)}${sameCause ? ', for the same reason' : ''}.`,
-        ]),
-  ];
-}
-
-function evidenceSentences({ evidence: { obstacle, line }, startMs }: Outage): string[] {
-  if (obstacle !== undefined) return [`The likeliest evidence: ${obstacle}.`];
-  if (line === undefined) return [];
-  const earlierSeconds = (startMs - (line.atMs ?? startMs)) / 1000;
-  const earlier =
-    earlierSeconds === Infinity ? ' before the run' : ` ${shortSeconds(earlierSeconds)} earlier`;
-  return [`The likeliest evidence: ${line.node} logged “${line.text}”${earlierSeconds > 5 ? earlier : ''}.`];
+  const toMain = main.service === undefined ? '' : ` to ${main.service}`;
+  const opening = `${subjectOf([main])}${toMain} stall for ${clauses([main])}`;
+  const sameReason = sameCause ? ', for the same reason' : '';
+  return {
+    main: [
+      ...causeSentences(opening, main, record),
+      ...(main.open && !hasSteppedIn(main) ? ['They are still stalled at the end of the run.'] : []),
+    ],
+    others:
+      others.length === 0
+        ? []
+        : [`${subjectOf(others)}${toOthers} also stall for ${clauses(others)}${sameReason}.`],
+  };
 }
 
 /**
@@ -101,22 +94,26 @@ function whenClause(outage: Outage, previous: Outage | undefined, record: RunRec
     : ` starting ${moment(startMs)} into the run`;
 }
 
-/**
- * Returns a clause with the causes of an outage or, if none is known, with its longest phase; may be empty.
- */
-function becauseClause(outage: Outage, record: RunRecord): string {
-  if (seesOnlyClients(record)) return becauseOf(outage.causes);
+/** Completes the opening with the first cause of an outage, and gives each further cause a sentence. */
+function causeSentences(opening: string, outage: Outage, record: RunRecord): string[] {
   // With other causes beside it, or in a clean outage, the failback is what `whenClause` names.
-  const isFailbackTold = outage.trigger === undefined && (outage.isClean || outage.causes.length > 1);
+  const isFailbackTold =
+    !seesOnlyClients(record) && outage.trigger === undefined && (outage.isClean || outage.causes.length > 1);
   const causes = outage.causes.filter(({ id }) => id !== 'failback' || !isFailbackTold);
+  const clauses = [
+    opening + becauseOf(causes.slice(0, 1)),
+    ...causes.slice(1).map((cause) => `They also wait${becauseOf([cause]).slice(1)}`),
+  ];
+  const remark = seesOnlyClients(record) ? '' : remarkOn({ ...outage, causes }, record);
+  return clauses.map((clause, n) => `${clause}${n === clauses.length - 1 ? remark : ''}.`);
+}
+
+/** Returns a clause about what the causes leave open or, if none is known, about the longest phase; may be empty. */
+function remarkOn(outage: Outage, record: RunRecord): string {
   const seconds = secondsUntilRepair(record, outage) ?? outage.seconds;
-  const unknown = unknownClause({ ...outage, causes, seconds });
-  if (causes.length > 0)
-    return (
-      becauseOf(causes) +
-      unknown +
-      (seconds < outage.seconds || record.measurement ? '' : retriesClause(outage))
-    );
+  const unknown = unknownClause({ ...outage, seconds });
+  if (outage.causes.length > 0)
+    return unknown + (seconds < outage.seconds || record.measurement ? '' : retriesClause(outage));
   if (unknown !== '') return unknown;
   // The service may have been waiting for what the scenario did meanwhile, so no step can be blamed.
   return outage.isInterrupted || seconds < outage.seconds

@@ -32,6 +32,7 @@ import { provisoSentences } from './provisos.ts';
 import { limitSentence, stallSentences } from './stall-sentences.ts';
 import { doubtSentences, nameChangeSentences, takeoverSentence } from './measurement.ts';
 import { isOverLimit, failedStallCheck, mainOutage, stallChecks } from '../../lab/explain/main-outage.ts';
+import { troubleSentences } from './trouble-sentences.ts';
 
 type Judged = Pick<RunRecord, 'verdict' | 'broken'>;
 
@@ -51,7 +52,15 @@ export function countVerdicts(records: readonly Judged[]): Record<Verdict, numbe
  * test setup broke.
  */
 export function verdictSentence(record: RunRecord): string {
-  return [...verdictSentences(record), ...provisoSentences(record), ...loadSentences(record)].join(' ');
+  const { lead, rest } = summarySentences(record);
+  return [...lead, ...rest, ...provisoSentences(record), ...loadSentences(record)].join(' ');
+}
+
+interface Summary {
+  /** What the clients suffered, and what led to that. */
+  lead: string[];
+  /** The health of the cluster, lab's own repair, what went well, and remarks. */
+  rest: string[];
 }
 
 /**
@@ -59,10 +68,11 @@ export function verdictSentence(record: RunRecord): string {
  * this order: a failure of the user's client or load, if nothing else failed; what could not be checked,
  * unless the run failed anyway; the stalls and the harm; and then whatever went well or is only a remark.
  */
-export function verdictSentences(record: RunRecord): string[] {
+export function summarySentences(record: RunRecord): Summary {
   if (record.broken !== null) {
     const reason = `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`;
-    return [...loopSentences(record), ...incidentSentences(record), reason];
+    const told = [...loopSentences(record), ...incidentSentences(record)];
+    return { lead: [...told, ...troubleSentences(record, told), reason], rest: [] };
   }
   const applications = record.checks.filter(isApplicationCheck);
   const hasOtherResult =
@@ -73,10 +83,14 @@ export function verdictSentences(record: RunRecord): string[] {
   const hasFailedWrites = record.checks.some(
     ({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail',
   );
-  return [
+  const results = resultSentences(record);
+  const lead = [
     ...soleFailures.map(({ message }) => sentence(message)),
     ...(isFailed ? [] : [...doubtSentences(record), unchecked]),
-    ...resultSentences(record),
+    ...results.lead,
+  ];
+  const rest = [
+    ...results.rest,
     ...(isFailed ? doubtSentences(record) : []),
     takeoverSentence(record),
     ...nameChangeSentences(record),
@@ -89,30 +103,48 @@ export function verdictSentences(record: RunRecord): string[] {
     ...toleratedProblemsOf(record.final?.health ?? []).map(sentence),
     ...(record.measurement === undefined ? [limitSentence(record)] : objectiveSentences(record)),
     ...applications.filter((each) => !soleFailures.includes(each)).map(({ message }) => sentence(message)),
-  ].filter((each) => each !== '');
+  ];
+  return { lead: lead.filter((each) => each !== ''), rest: rest.filter((each) => each !== '') };
 }
 
 /** Tells the stalls, the harm and any loop, with the most important first. */
-function resultSentences(record: RunRecord): string[] {
+function resultSentences(record: RunRecord): Summary {
   const check = decidingCheck(record);
-  const stalls = [...stallSentences(record), onAndOffSentence(record), steppedInSentence(record)];
-  const others = [
-    ...harmSentences(record),
-    ...incidentSentences(record),
-    ...(check ? [sentence(check.message)] : []),
-  ];
-  const results = isStallFirst(record) ? [...stalls, ...others] : [...others, ...stalls];
-  const isLoopTold = mainOutage(record)?.causes.some(({ id }) => id === 'restart-loop') === true;
+  const main = mainOutage(record);
+  const harms = harmSentences(record);
+  const incidents = incidentSentences(record);
+  const failure = check ? sentence(check.message) : '';
+  const { main: stalls, others: otherStalls = [] } = stallSentences(record);
+  const isLoopTold = main?.causes.some(({ id }) => id === 'restart-loop') === true;
   const loops = loopSentences(record).slice(isLoopTold ? 1 : 0);
-  return isDataSafe(record) && record.verdict !== 'pass' && !isLoopTold
-    ? [...loops, ...results]
-    : [...results, ...loops];
+  const troubles = troubleSentences(record, [...stalls, ...harms, ...incidents, failure]);
+  const moreStalls = [...otherStalls, onAndOffSentence(record)];
+  const repair = steppedInSentence(record);
+  if (isStallFirst(record))
+    return {
+      lead: [...stalls, ...troubles, ...harms, ...incidents],
+      rest: [...moreStalls, ...loops, repair, failure],
+    };
+  // The trouble says more than a check that has failed in consequence.
+  if (main === undefined && check !== undefined && outageChecks.includes(check.name) && troubles.length > 0) {
+    const opening = `${stalls.join(' ').replace(/\.$/, '')}, but the check ${check.name} fails.`;
+    return { lead: [opening, ...troubles], rest: [...incidents, ...loops, ...moreStalls, repair, failure] };
+  }
+  const isLoopFirst = isDataSafe(record) && record.verdict !== 'pass' && !isLoopTold;
+  const lead = [...(isLoopFirst ? loops : []), ...harms, ...incidents, failure, ...stalls, ...troubles];
+  return { lead, rest: [...moreStalls, repair, ...(isLoopFirst ? [] : loops)] };
 }
 
 const isDataSafe = (record: RunRecord): boolean => !hasLoss(record.clients) && twoActiveSeconds(record) === 0;
 
 /** The checks that fail as a consequence of an outage. */
-const outageChecks = ['no-failed-operation', 'no-mutual-fencing', 'served-when-owed', 'service-returns'];
+const outageChecks = [
+  'no-failed-operation',
+  'no-mutual-fencing',
+  'redundancy-restored',
+  'served-when-owed',
+  'service-returns',
+];
 
 /**
  * Unless data is in danger, a summary begins with the stall if that has failed the run, or if its sentence

@@ -35,6 +35,18 @@ const movingTopics: readonly Topic[] = ['address', 'route', 'listening', 'export
 /** The units that a service needs although they run on every server. */
 const clusterUnit = /^(?:pacemaker|corosync|sbd|dlm|heartbeat|keepalived|drbd)/;
 
+const managerUnit = /^(?:pacemaker|heartbeat|keepalived)\./;
+
+/** Returns true if an inspection in this time shows that the cluster software does not run on a server. */
+export function lacksClusterSoftware(server: string, time: Inspected & Period): boolean {
+  return inspectionsDuring(time)
+    .flatMap((inspection) => differencesAt(inspection, time))
+    .some(
+      ({ machine, topic, change, line }) =>
+        machine === server && topic === 'unit' && change === 'missing' && managerUnit.test(line),
+    );
+}
+
 export const addressesOf = (answers: Answers | undefined): string[] =>
   (answers?.address ?? []).map((line) => line.replace(/[/ ].*/, ''));
 

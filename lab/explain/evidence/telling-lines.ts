@@ -9,6 +9,7 @@ import { quotableLines } from './quotes.ts';
 import { isAboutLostPeer, wasLoggedWhenHealthy } from './routine.ts';
 import type { Stall } from './stall.ts';
 import type { Span } from './states.ts';
+import type { Run } from './run.ts';
 
 /** A time in which the service failed, and lab does not know why. */
 export interface Mystery extends Span {
@@ -35,10 +36,7 @@ export function tellingLines(stall: Stall, { fromMs, toMs, server, names = [] }:
   );
   const isOver = ({ atMs }: TimelineEvent): boolean =>
     [...earlierStalls, ...done].some((each) => atMs >= each.fromMs && atMs <= each.toMs);
-  const lines = quotableLines(stall, { fromMs: 0, toMs })
-    .filter((line) => reportsTrouble(line) && !isAboutLostPeer(line) && !isOver(line))
-    .filter((line) => !isFromNormalProbe(line, stall))
-    .filter((line) => namesFailure(line) || !wasLoggedWhenHealthy(line, stall));
+  const lines = newTroubles(stall, { fromMs: 0, toMs }, namesFailure).filter((line) => !isOver(line));
   const own = lines.filter(({ node }) => server === undefined || node === server);
   // A cluster manager mostly repeats what others have said.
   const original = own.filter((line) => !isFromManager(line));
@@ -55,8 +53,22 @@ export function tellingLines(stall: Stall, { fromMs, toMs, server, names = [] }:
     .slice(0, maxQuotes);
 }
 
+/**
+ * Returns the problems that neither the healthy cluster nor an ordinary takeover has.
+ * @param counts keeps a line although the healthy cluster had it too
+ */
+export function newTroubles(
+  run: Run,
+  span: Span,
+  counts = (_line: TimelineEvent): boolean => false,
+): TimelineEvent[] {
+  return quotableLines(run, span)
+    .filter((line) => reportsTrouble(line) && !isAboutLostPeer(line) && !isFromNormalProbe(line, run))
+    .filter((line) => counts(line) || !wasLoggedWhenHealthy(line, run));
+}
+
 /** An agent also complains when a probe finds its resource stopped, which is normal. */
-function isFromNormalProbe({ text, node, atMs }: TimelineEvent, stall: Stall): boolean {
+function isFromNormalProbe({ text, node, atMs }: TimelineEvent, stall: Run): boolean {
   if (!stall.manager.probesResources || !isAgentLine(text)) return false;
   const isInAction = actionsOf(stall).some(
     (each) => each.server === node && each.fromMs <= atMs && atMs <= each.toMs,

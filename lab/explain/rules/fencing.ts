@@ -11,7 +11,6 @@ import { lengthOf, servingAt, type Span } from '../evidence/states.ts';
 import { fenceTimeoutSeconds } from '../../software/pacemaker/timers.ts';
 import { namesFenceDevice } from '../../software/pacemaker/log.ts';
 import type { Advice } from '../../results/advice.ts';
-import { missingFenceDevice, secondFencingLevel } from '../../software/pacemaker/advice.ts';
 
 /** Returns when Pacemaker decided on the fencing that ends with this event. */
 function decidedMs({ subject, atMs }: TimelineEvent, stall: Stall): number {
@@ -83,13 +82,10 @@ function delaysOf(server: string, atMs: number, stall: Stall): string | undefine
   ]);
 }
 
-/**
- * A second level only helps if a device was tried. If none was, the configuration lacks a device for that
- * server.
- */
-function secondLevel(server: string, { fromMs, toMs }: Pick<Claim, 'fromMs' | 'toMs'>, stall: Stall): Advice {
+/** The advice depends on whether a device was tried. */
+function secondLevel(server: string, { fromMs, toMs }: Span, stall: Stall): Advice | undefined {
   const wasTried = between(stall, fromMs, toMs, { shows: 'fence-refused' }).some(namesFenceDevice);
-  return wasTried ? secondFencingLevel(server) : missingFenceDevice(server);
+  return stall.manager.remedies.failedFencing?.(server, wasTried);
 }
 
 /** Both requests have reached their devices before either server is off. Nothing runs until one is back. */

@@ -16,6 +16,7 @@ import { atStart, during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, spansWhere, type StateSpan } from '../evidence/states.ts';
 import { managerNamed } from '../../software/managers.ts';
 import { seesDetection } from '../evidence/run.ts';
+import { lacksClusterSoftware } from '../evidence/inspections.ts';
 
 const powerOf = ({ servers }: ClusterState): ServerState['power'][] =>
   Object.values(servers).map(({ power }) => power);
@@ -67,15 +68,22 @@ export function startAfterBoot(stall: Stall): Claim[] {
     const setting = lengthOf(span) > longWaitMs ? stall.cluster.startupTimers[phase] : undefined;
     return { fromMs: span.fromMs, toMs: span.toMs, strength: 'seen', phase, because, setting };
   };
-  const alone = spansWhere(stall, (state) => isStarting(state, isAlone)).map((span) => {
-    const hasBootedTogether =
-      span.until?.kind === 'peer-active' &&
-      lengthOf(span) < bootsTogetherMs &&
-      before(stall, span.fromMs + 1, { kind: 'peer-dead' })?.subject !== span.until.subject;
-    return hasBootedTogether
-      ? claimFor(span, 'server-boot', 'the servers do not see each other yet after their boot')
-      : claimFor(span, 'wait-for-peer', 'a server that has booted waits for its peer');
-  });
+  // A server whose cluster manager has not started waits for nobody.
+  const hasManager = ({ fromMs, toMs, state }: StateSpan): boolean =>
+    runningServers(state).some(
+      (server) => !lacksClusterSoftware(server, { ...stall, startMs: fromMs, endMs: toMs }),
+    );
+  const alone = spansWhere(stall, (state) => isStarting(state, isAlone))
+    .filter(hasManager)
+    .map((span) => {
+      const hasBootedTogether =
+        span.until?.kind === 'peer-active' &&
+        lengthOf(span) < bootsTogetherMs &&
+        before(stall, span.fromMs + 1, { kind: 'peer-dead' })?.subject !== span.until.subject;
+      return hasBootedTogether
+        ? claimFor(span, 'server-boot', 'the servers do not see each other yet after their boot')
+        : claimFor(span, 'wait-for-peer', 'a server that has booted waits for its peer');
+    });
   const forming = spansWhere(stall, (state) => isStarting(state, (servers) => !isAlone(servers)));
   return [
     ...alone,

@@ -45,6 +45,7 @@ function unannouncedMove(stall: Stall): Claim[] {
         server: node,
         because,
         setting,
+        remedy: stall.manager.remedies.missedAnnouncement,
       };
     },
   );

@@ -55,6 +55,8 @@ export type LogLabel =
   | 'may-promote'
   | 'services-starting'
   | 'services-stopping'
+  // systemd
+  | 'unit-stopped'
   // file systems
   | 'fs-stopped'
   | 'fs-errors';

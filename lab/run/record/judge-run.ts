@@ -61,7 +61,7 @@ const harmChecks = [...commonChecks, neverTwoActive, noKernelCrash, noMutualFenc
 
 /**
  * Judges a run whose scenario was ended by a command that failed, e.g. a repair. It fails if harm is proven, or
- * a stall was too long before that command. Otherwise it is broken, because anything else that went wrong
+ * a stall was too long before that command, or an outage has kept a fault from completing. Otherwise it is broken, because anything else that went wrong
  * may be due to the command.
  * @param error what the command reported
  */
@@ -75,7 +75,9 @@ export function judgeAfterFailedCommand(
   const failed = record.checks.filter(({ verdict }) => verdict === 'fail');
   const hasHarm = failed.some((each) => isNamedIn(harmChecks, each));
   const hasLongStall = failed.some((each) => isNamedIn(stallChecks, each)) && stalledTooLongEarlier(record);
-  if (record.broken === null && (hasHarm || hasLongStall)) return record;
+  const hasOutage = failed.some(({ name }) => name === serviceReturns.name || outageChecks.includes(name));
+  if (record.broken === null && (hasHarm || hasLongStall || (hasOutage && wasStuckInFault(record))))
+    return record;
   return judgeRun({ ...facts, broken: facts.broken ?? error }, checks, extraResults);
 }
 
@@ -86,6 +88,21 @@ function stalledTooLongEarlier({ events, windows }: RunRecord): boolean {
     stalls.some(
       (stall) => Math.min(stall.endMs, endedMs) - stall.startMs > 1000 * (stall.budget ?? budget).seconds,
     ),
+  );
+}
+
+/**
+ * Returns true if what ran out was lab's wait for a fault to take effect or to end, such as a reboot that hangs,
+ * and an inspection had found the outage at rest by then.
+ */
+function wasStuckInFault(record: RunRecord): boolean {
+  const endedMs = record.events.find(({ kind }) => kind === 'not-recovered')?.atMs ?? 0;
+  const last = record.events.findLast(
+    ({ kind, atMs }) => atMs < endedMs && (kind === 'order' || kind.startsWith('fault-')),
+  );
+  const isWaiting = last?.kind === 'fault-injected' || last?.kind === 'fault-lifted';
+  return (
+    isWaiting && record.inspections?.outages.some(({ atMs }) => atMs > last.atMs && atMs < endedMs) === true
   );
 }
 

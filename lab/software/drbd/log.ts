@@ -161,3 +161,7 @@ export function parseDrbd9Event(line: string): MonitorEvent<EventKind> | undefin
   if (quorum === undefined || change === 'exists') return undefined;
   return { ...event, source: 'kernel', kind: 'replica-quorum-acquired' };
 }
+
+/** Returns the id of the constraint that the fence-peer handler reports, in lower case. */
+export const constraintIn = (text: string): string =>
+  /'(drbd-fence[^']*)'/.exec(text)?.[1]?.toLowerCase() ?? '';

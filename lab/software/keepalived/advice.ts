@@ -11,9 +11,6 @@ export function advertValues({ advert_int: from }: Settings): DetectionValues | 
 }
 
 export const keepalivedRemedies = {
-  twoActive: {
-    change: 'keepalived cannot fence, so it cannot prevent two active servers.',
-  },
   oldData: { change: 'keepalived cannot detect an outdated replica, so monitor the DRBD connection.' },
   lostClients: {
     change: 'With track_interface or a vrrp_script, keepalived notices when a server loses its clients.',

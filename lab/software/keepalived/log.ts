@@ -39,6 +39,7 @@ export const keepalivedWording = {
   },
   managerLine: keepalivedPrograms,
   trouble: [/\b(?:higher|lower|effective) priority/],
+  firstStart: /Script user 'keepalived_script' does not exist|SECURITY VIOLATION|script \S+ is not used/,
 } satisfies Wording;
 
 /** Returns a command that prints the last change of state of a VRRP instance. */

@@ -52,6 +52,7 @@ export const linuxWording = {
       // Some distributions log only the description of a unit.
       /^systemd: Started (?:Pacemaker High Availability|Keepalive Daemon|LVS and VRRP High Availability)/,
     ],
+    'unit-stopped': /^systemd: Stopped (?!systemd-|lab-(?!records))(?<value>[^\s@]+)\.service/,
     'fs-stopped':
       /^(?:EXT4-fs|XFS) \((?<resource>[\w-]+)\): .*(?:Remounting filesystem read-only|Shutting down filesystem|Filesystem has been shut down)/,
     'fs-errors':
@@ -68,7 +69,9 @@ export const linuxWording = {
     /^(?:chronyd|rsyslogd|sshd|cron|dbus-daemon|systemd-\w+|\(udev-worker\)|lab-\w+)\b|systemd-ssh-generator|pam_unix/,
     /^(?:Kernel )?command line:|^(?:acpi|pci|tsc|x86|audit|clocksource|Modules linked)|module verification/,
     /^systemd: (?:systemd-|getty|first-boot|\S*gss).*unmet condition|\(Condition(?!Path|File)|\(Condition\w+=!?\/(?:sys|proc)\//,
-    /hung_task_timeout|callbacks suppressed/,
+    /hung_task_timeout|callbacks suppressed|Failed to parse PID from file|Failed to initialize RDMA|rejected by filter config/,
+    // DRBD 8.4 provokes this warning whenever it suspends writes.
+    /Voluntary context switch within RCU|rcu_note_context_switch/,
   ],
 } satisfies Wording;
 

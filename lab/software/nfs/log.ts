@@ -52,5 +52,5 @@ export const nfsWording = {
     /Failed to read \/var\/lib\/nfs\/state: Success|cld_pipe_read_msg|cldcb: /,
     /shutdown host module|nfs-idmapd is not running/,
   ],
-  firstStart: /^nfsdcld|^lockd|mountd is not running|rmtab backup/,
+  firstStart: /^nfsdcld|^lockd|mountd is not running|rmtab backup|Failed to register \(mountd/,
 } satisfies Wording;

@@ -54,6 +54,9 @@ export const pacemakerRemedies = {
       'Once a newer Pacemaker is the DC, an older server cannot rejoin until you upgrade it. Keep a rolling upgrade short.',
     source: 'Pacemaker Administration, "Upgrading a Pacemaker Cluster"',
   },
+  // A second level only helps if a device was tried. If none was, the configuration lacks one for that server.
+  failedFencing: (server: string, wasTried: boolean) =>
+    (wasTried ? secondFencingLevel : missingFenceDevice)(server),
   hangingOperation: {
     change: 'shorter timeouts of operations',
     reason: 'a stop or a monitor that hangs delays the takeover by its timeout',
@@ -62,13 +65,13 @@ export const pacemakerRemedies = {
   },
 };
 
-export function secondFencingLevel(server: string): Advice {
+function secondFencingLevel(server: string): Advice {
   return {
     change: `With a second fencing level, such as a switched power outlet or SBD, ${server} can be fenced when its first device fails.`,
   };
 }
 
-export function missingFenceDevice(server: string): Advice {
+function missingFenceDevice(server: string): Advice {
   return {
     change: `No fence device was tried. Check that one lists ${server}, and that the other server may use it.`,
   };

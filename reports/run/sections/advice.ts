@@ -27,6 +27,7 @@ import { gainInFigures, gainInWords, setOptions, testedOnSentence } from '../adv
 import { isFromSteps } from '../heading.ts';
 import { mainStory } from '../story.ts';
 import { lockWaitSentence } from '../verdict.ts';
+import { suspectedFindings } from '../../../lab/advice/suspected-findings.ts';
 
 const tryItText = (command: string | undefined): Text =>
   command !== undefined && ['Try it: ', copyable(command)];
@@ -39,14 +40,19 @@ export function remedyBlocks({ change, command, tryIt }: Advice): Content {
   ];
 }
 
-/** The audit's findings that the run has confirmed. One command tries all their remedies, so it comes last. */
+/**
+ * The audit's findings that the run has confirmed, or else those that are suspects. One command tries all their
+ * remedies, so it comes last.
+ */
 function findingFacts(record: RunRecord): Content {
-  const findings = confirmedFindings(record);
+  const suspects = suspectedFindings(record);
+  const findings = [...confirmedFindings(record), ...suspects];
+  const doubt = suspects.length > 0 && ' (a suspect, not confirmed by this run)';
   const tryIt = findings.find(({ advice }) => advice.tryIt !== undefined)?.advice.tryIt;
   return facts(
     findings.map(({ id, place, advice: { reason = '', change } }, i) => [
       code(place),
-      [term(id), `: ${reason}`],
+      [term(id), doubt, `: ${reason}`],
       change,
       i === findings.length - 1 && tryItText(tryIt),
     ]),
@@ -65,13 +71,21 @@ export function tryItParagraph(savings: readonly Saving[]): Content {
   return note(['Try it: repeat the run with ', code(setOptions(set)), ' added, then ', command]);
 }
 
-/** The remedies, the one setting that shortens the longest stall most, and the wait for file locks. */
+/** What to do about the causes. */
+export function remedySection(record: RunRecord): Content {
+  const needsFindings = record.verdict !== 'pass' || mainStory(record) !== undefined;
+  return [remediesOf(record).map(remedyBlocks), needsFindings && findingFacts(record)];
+}
+
+/**
+ * The one setting that shortens the longest stall most, and the wait for file locks. Only a run that has passed has
+ * its remedies here; any other has them in its head.
+ */
 export function shortAdviceSection(record: RunRecord): Content {
   const hasStory = mainStory(record) !== undefined;
   const saving = bestSaving(record, hasStory);
   return group([
-    remediesOf(record).map(remedyBlocks),
-    (record.verdict !== 'pass' || hasStory) && findingFacts(record),
+    record.verdict === 'pass' && remedySection(record),
     paragraph(splitBrainAdvice(record)?.change),
     saving && savingBlocks(saving, record),
     !hasStory && paragraph(lockWaitSentence(record)),

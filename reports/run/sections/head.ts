@@ -13,23 +13,31 @@ import {
   lockWaitSentence,
   shownVerdict,
   verdictSentence,
-  verdictSentences,
+  summarySentences,
 } from '../verdict.ts';
 import { isOfProject } from '../../../lab/results/measurement.ts';
+import { remedySection } from './advice.ts';
 
-/** The verdict and what happened. The last sentence is added to those of the verdict. */
-function runHead(record: RunRecord, lastSentence: string, content: Content): Content {
-  const [first = '', ...rest] = verdictSentences(record);
-  const texts = [[...rest, lastSentence].join(' ').trim(), ...provisoSentences(record)];
+/**
+ * The verdict and what happened. The last sentence is added to those of the verdict.
+ * @param remedies come right after the causes
+ */
+function runHead(record: RunRecord, lastSentence: string, content: Content, remedies: Content = []): Content {
+  const { lead, rest } = summarySentences(record);
+  const [first = '', ...chain] = lead;
+  const also = (sentences: readonly string[]): Content =>
+    paragraph(sentences.join(' ').trim(), { look: 'also' });
+  const provisos = provisoSentences(record).map((each) => also([each]));
+  // A stand-in may be the cause of a failure. A pass only rests on it.
+  const texts =
+    record.verdict !== 'pass'
+      ? [also(chain), provisos, remedies, also([...rest, lastSentence])]
+      : [also([...chain, ...rest, lastSentence]), provisos];
   return head({
     verdict: verdictBadge(shownVerdict(record)),
     subject: strong(headingOf(record)),
     headline: keptTogether(record.faults[0]?.name ?? '', first),
-    content: [
-      texts.map((text) => paragraph(text, { look: 'also' })),
-      listing('output', brokenDetail(record)),
-      content,
-    ],
+    content: [texts, listing('output', brokenDetail(record)), content],
   });
 }
 
@@ -55,7 +63,12 @@ export function summaryHead(record: RunRecord, withMessages: boolean): Content {
     checkParagraph(verdict, cutAfter(2, `${name}: ${message}`)),
   );
   // An infrastructure failure makes most checks unknown, so their names say nothing.
-  return runHead(record, '', [!isBroken && names, messages]);
+  return runHead(
+    record,
+    '',
+    [!isBroken && names, messages],
+    record.verdict !== 'pass' && remedySection(record),
+  );
 }
 
 export function pageHead(record: RunRecord): Content {

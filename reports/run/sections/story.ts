@@ -72,10 +72,12 @@ interface DetailLevel {
   keepsRowsWithNotes?: boolean;
   maxQuotes?: number;
   wraps?: boolean;
+  /** Keeps only this many of the faults and commands that came before the outage. */
+  maxEarlierTriggers?: number;
 }
 
 const essentials: DetailLevel = { omits: ['detail', 'step'], keepsRowsWithNotes: true, wraps: true };
-const leastDetail: DetailLevel = { omits: ['detail', 'step', 'repair'], maxQuotes: 1 };
+const leastDetail: DetailLevel = { omits: ['detail', 'step', 'repair'], maxQuotes: 1, maxEarlierTriggers: 2 };
 /** From the most detailed to the least. The first level whose lines fit is used, or else `leastDetail`. */
 const detailLevels: DetailLevel[] = [
   { omits: [], wraps: true },
@@ -88,7 +90,10 @@ const detailLevels: DetailLevel[] = [
 
 function timelineAt({ title, rows }: Story, level: DetailLevel): Timeline {
   const { omits, keepsRowsWithNotes = false, maxQuotes = 2, wraps = false } = level;
+  const earlier = rows.filter(({ at, category }) => at < 0 && category === 'trigger');
+  const leftOut = earlier.slice(0, -(level.maxEarlierTriggers ?? Infinity));
   const kept = rows
+    .filter((row) => !leftOut.includes(row))
     .map((row) => ({ ...row, quotes: row.quotes?.slice(0, maxQuotes) ?? [] }))
     .filter(
       ({ quotes, category, note, isNeeded }, n) =>

@@ -463,7 +463,7 @@ describe('the advice against lost writes', () => {
     expect(splitBrainAdvice({ ...split, twin })?.change).to.contain('stonith_host');
     expect(
       splitBrainAdvice({ ...split, twin, cluster: { ...split.cluster, manager: 'keepalived' } })?.change,
-    ).to.contain('keepalived cannot fence');
+    ).to.equal(undefined);
     expect(
       splitBrainAdvice({ ...stale, twin, cluster: { ...stale.cluster, manager: 'pacemaker' } })?.change,
     ).to.contain('--set drbd.fencing');

@@ -132,6 +132,7 @@ const lines: Record<LogLabel, [text: string, fields?: Details]> = {
     "crm-fence-peer.sh: INFO peer is fenced, my disk is UpToDate: placed constraint 'drbd-fence-by-handler-app-disks'",
   ],
   'constraint-removed': ["crm-unfence-peer.sh: INFO Removed constraint 'drbd-fence-by-handler-app-disks'"],
+  'unit-stopped': ['systemd: Stopped dbus.service - D-Bus System Message Bus.', { value: 'dbus' }],
   'fs-stopped': ['EXT4-fs (drbd0): Remounting filesystem read-only', { resource: 'drbd0' }],
   'fs-errors': ['EXT4-fs error (device drbd0): trigger_test_error:126: comm bash: 1', { resource: 'drbd0' }],
 };

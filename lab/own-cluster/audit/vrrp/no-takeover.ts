@@ -99,7 +99,7 @@ function judge(trial: Trial, router: Router, context: Context): AuditFinding | [
     message,
     consequence: reservation ?? `When ${failureOf(trial.part)}, nothing takes over.`,
     remedy,
-    ...(isServer ? { about: [router.server] } : { isNotReproducedByTwin: true }),
+    ...(isServer ? { about: [router.server] } : { about: [trial.part.name], isNotReproducedByTwin: true }),
   });
 }
 

@@ -71,7 +71,9 @@ describe('the facts behind a story', () => {
     const samples = { intervalMs: 250, dueMs: endMs, startMs: endMs, endMs, error: endMs.map(() => null) };
     const record = { ...run, clients: run.clients.map((client) => ({ ...client, samples })) };
     for (const each of outagesOf(record)) each.isClean = true;
-    expect(stallSentences(record).join(' ')).to.match(/1 more time \(the longest: 18\.\d s\)/);
+    expect(Object.values(stallSentences(record)).flat().join(' ')).to.match(
+      /1 more time \(the longest: 18\.\d s\)/,
+    );
   });
 
   it('have timers in their own unit, and none with an unknown unit', () => {

@@ -11,7 +11,7 @@ import { explain } from '../../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
-import { verdictSentences } from '../../../../reports/run/verdict.ts';
+import { summarySentences } from '../../../../reports/run/verdict.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
 import { reportsTrouble } from '../../../../lab/software/trouble.ts';
 
@@ -43,7 +43,7 @@ describe('the report of a real failure', () => {
   for (const name of ['kdump-first', 'busy-transition', 'silent-ping-target'])
     it(`finds the cause of ${name} if Pacemaker has other names for the servers`, () => {
       const record = reworded(name, (text) => text.replace(/\bash(\d)/g, 'ring$1.example.org'));
-      expect(verdictSentences(record)[0]).to.equal(verdictSentences(galleryRun(name))[0]);
+      expect(summarySentences(record).lead[0]).to.equal(summarySentences(galleryRun(name)).lead[0]);
     });
 
   it('does not take the id of a resource for an error', () => {
@@ -75,7 +75,7 @@ describe('the report of a real failure', () => {
   it('does not begin with a failback that has not failed the run', () => {
     const record = galleryRun('fails-back');
     const checks = [{ name: 'replicas-identical', verdict: 'fail' as const, message: 'the replicas differ' }];
-    expect(verdictSentences({ ...record, checks })[0]).to.equal('The replicas differ.');
+    expect(summarySentences({ ...record, checks }).lead[0]).to.equal('The replicas differ.');
   });
 
   it('states the limit of the user, and that a scenario has none', () => {
@@ -86,7 +86,7 @@ describe('the report of a real failure', () => {
       [
         { ...record, windows },
         { ...record, checks: [], verdict: 'pass' as const },
-      ].map((each) => verdictSentences(each).at(-1)),
+      ].map((each) => summarySentences(each).rest.at(-1)),
     ).to.deep.equal([
       'The limit for a stall is 60.0 s (--max-stall), not counting time when no server could safely run the service.',
       'This scenario has no limit for a stall; to set one, add the check stallWithinBudget.',

@@ -19,6 +19,7 @@ import { galleryRun } from '../../../fixtures/gallery.ts';
 import { causes } from '../../../fixtures/gallery/causes.ts';
 import { expectGolden } from '../../../golden.ts';
 import { mainOutage } from '../../../../lab/explain/main-outage.ts';
+import { brokenInvariants } from './invariants.ts';
 
 const layout = { colour: false, width: 100 };
 
@@ -132,7 +133,7 @@ describe('the gallery of real failures', () => {
 
   for (const [name, expected] of Object.entries(causes))
     it(`${name}: ${expected.truth}`, () => {
-      const { shown = [], never = /$^/, phases, lines = 30 } = expected;
+      const { opening = [], shown = [], never = /$^/, phases, lines = 30 } = expected;
       const record = galleryRun(name);
       expect(mainOutage(record)?.causes.map(({ id }) => id) ?? []).to.deep.equal(expected.causes);
       expect([
@@ -146,6 +147,8 @@ describe('the gallery of real failures', () => {
       if (phases !== undefined) expect(long.join(', ')).to.equal(phases);
 
       const terminal = renderTerminal(record, layout);
+      const firstLines = terminal.split('\n').slice(1, 6).join(' ').replace(/\s+/g, ' ');
+      for (const words of opening) expect(firstLines).to.contain(words);
       for (const words of shown) expect(terminal.replace(/\s+/g, ' ')).to.contain(words);
       expect(terminal.trimEnd().split('\n')).to.have.length.at.most(lines);
       const explained = record.windows.length === 0 ? '' : renderExplanation(record, layout);
@@ -154,6 +157,7 @@ describe('the gallery of real failures', () => {
           .not.to.match(never)
           .and.not.to.match(/undefined|NaN|Infinity/);
 
+      expect(brokenInvariants(terminal, record)).to.deep.equal([]);
       expectExactCover(record);
       expectSamePhases(record, renderHtml(record));
       expectSameCauses(record);

@@ -5,7 +5,7 @@ import { judgedAgain } from '../../../../lab/cli/results/records.ts';
 import { isTrial } from '../../../../lab/results/is-trial.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { recordOf } from '../../../../lab/store/read-record.ts';
-import { verdictSentences } from '../../../../reports/run/verdict.ts';
+import { verdictSentence } from '../../../../reports/run/verdict.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
 import { causes } from '../../../fixtures/gallery/causes.ts';
 
@@ -20,7 +20,7 @@ describe('the report of a trial', () => {
   it('does not fail it for its early end, and says what it is', () => {
     const record = judgedAgain({ ...trial, locks: null });
     expect(record.verdict).to.equal('unknown');
-    expect(verdictSentences(record)[0]).to.include('a trial of a tuning');
+    expect(verdictSentence(record)).to.match(/^This run was a trial of a tuning/);
   });
 
   it('fails it for harm that it has seen', () => {
@@ -30,7 +30,7 @@ describe('the report of a trial', () => {
   it('still fails a whole run that ends like that', () => {
     const record = judgedAgain({ ...trial, files: ['nodes/nfs1/console.log'] });
     expect(failedChecks(record)).to.include('faults-proven');
-    expect(verdictSentences(record).join(' ')).not.to.include('trial');
+    expect(verdictSentence(record)).not.to.include('trial');
   });
 
   it('takes no broken run, and no run of the gallery, for a trial', () => {
