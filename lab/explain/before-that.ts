@@ -12,7 +12,7 @@ import { outagesOf, type Outage } from './outages.ts';
 interface Question {
   /** What is known about it. Its words are looked up among the departures. */
   texts: readonly (string | undefined)[];
-  /** The server on which it happened. A unit is only looked for there. */
+  /** The server on which it happened. A unit is only looked for there, and on the servers that the texts name. */
   node: string | undefined;
   atMs: number;
   /** If a whole server went down, everything on it is of interest. */
@@ -65,10 +65,11 @@ function firstQuestions(record: RunRecord, main: Outage | undefined): Question[]
 }
 
 function answers({ of, name, node, atMs }: Departure, question: Question): boolean {
-  const isThere = node === (question.node ?? node);
+  const words = wordsOf(question.texts);
+  const isThere = node === (question.node ?? node) || words.has(node ?? '');
   if (atMs >= question.atMs || (of === 'unit' && !isThere)) return false;
   if (question.isServerDown === true && isThere && of === 'resource') return true;
-  return wordsOf(question.texts).has(name);
+  return words.has(name);
 }
 
 /** Returns the words of texts in lower case, with units also by their short names. */

@@ -11,6 +11,7 @@ import { listed, moment } from '../shared/figures.ts';
 import { seesOnlyClients, whatStalls } from './measurement.ts';
 import { failedStallCheck, mainOutage, budgetOf } from '../../lab/explain/main-outage.ts';
 import { isOfProject } from '../../lab/results/measurement.ts';
+import { confirmedFindings } from '../../lab/advice/confirmed-findings.ts';
 
 /**
  * Returns the length of an outage. If the outage never ended, or lab had to step in, that is only a lower
@@ -111,7 +112,10 @@ function causeSentences(opening: string, outage: Outage, record: RunRecord): str
 /** Returns a clause about what the causes leave open or, if none is known, about the longest phase; may be empty. */
 function remarkOn(outage: Outage, record: RunRecord): string {
   const seconds = secondsUntilRepair(record, outage) ?? outage.seconds;
-  const unknown = unknownClause({ ...outage, seconds });
+  // The finding, which follows the summary, says why nothing took over.
+  const isPredicted =
+    outage.unexplainedSeconds === 0 && confirmedFindings(record).some(({ id }) => id === 'no-takeover');
+  const unknown = isPredicted ? '' : unknownClause({ ...outage, seconds });
   if (outage.causes.length > 0)
     return unknown + (seconds < outage.seconds || record.measurement ? '' : retriesClause(outage));
   if (unknown !== '') return unknown;

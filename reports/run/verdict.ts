@@ -178,7 +178,9 @@ function decidingCheck(record: RunRecord): CheckResult | undefined {
   const failed = record.checks.filter(
     (each) => each.verdict === 'fail' && !isApplicationCheck(each) && each.name !== 'clients-resume',
   );
-  return failed.find(({ name }) => name === 'no-failed-operation') ?? failed[0];
+  // A fault that could not be healed is only a consequence if the cluster has failed too.
+  const ofCluster = failed.find(({ name }) => name !== 'faults-proven');
+  return failed.find(({ name }) => name === 'no-failed-operation') ?? ofCluster ?? failed[0];
 }
 
 /**
