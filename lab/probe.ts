@@ -109,6 +109,8 @@ export interface RunningWriter {
   readonly acknowledged: number;
   /** When the last acknowledgement arrived, on the run's clock. */
   readonly lastAcknowledgedMs: number | undefined;
+  /** The times of a second or more between two acknowledgements, as they arrived. Only for progress. */
+  readonly silencesMs?: readonly number[];
   /**
    * Median latency of the latest operations, from their scheduled start to their acknowledgement. Undefined
    * until one is acknowledged.

@@ -51,6 +51,15 @@ export function stageWriters(
     };
     return { timeoutMs, signal, whileBlocked, whileWaiting };
   };
+  const shown = new Map<RunningWriter, number>();
+  /** Gives the first figure long before the run has been judged. */
+  const showNewStall = (): void => {
+    const silencesMs = writers.flatMap((writer) => writer.silencesMs?.slice(shown.get(writer)) ?? []);
+    for (const writer of writers) shown.set(writer, writer.silencesMs?.length ?? 0);
+    const stallSeconds = Math.round((Math.max(0, ...silencesMs) - intervalMs) / 1000);
+    if (stallSeconds >= 1)
+      showProgress(`provisional: writes stalled for about ${stallSeconds} s; the data is not checked yet`);
+  };
   return {
     clients: writers.map(({ client }) => client),
 
@@ -70,6 +79,7 @@ export function stageWriters(
       await log.step('wait until all clients write again', () =>
         timeoutAsNotRecovered(untilAllWrite(writers, waitOptions(timeoutMs)), ClientsBlockedError),
       );
+      showNewStall();
     },
 
     caughtUp: async ({ timeoutMs = takeoverMs } = {}) => {

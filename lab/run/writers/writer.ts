@@ -93,6 +93,9 @@ export async function startWriterProgram(
       if (sample.error !== null) return;
       confirmed.add(sample.sequence);
       writer.acknowledged += 1;
+      const silenceMs = hostMs - runStartMs - (writer.lastAcknowledgedMs ?? Infinity);
+      // The first write after a restart follows the client's own downtime.
+      if (silenceMs >= 1000 && run.samples.length > 1) writer.silencesMs.push(silenceMs);
       writer.lastAcknowledgedMs = hostMs - runStartMs;
       const due = machine.monotonicClock.toHost(sample.dueMs);
       writer.behindMs = due === undefined ? undefined : hostMs - due.hostMs;
@@ -109,6 +112,7 @@ export async function startWriterProgram(
     client,
     acknowledged: 0,
     lastAcknowledgedMs: undefined as number | undefined,
+    silencesMs: [] as number[],
     get usualLatencyMs() {
       const samples = runs.flatMap((run) => run.samples).filter(({ error }) => error === null);
       const latencies = samples.slice(-latestSamples).map(({ dueMs, endMs }) => endMs - dueMs);

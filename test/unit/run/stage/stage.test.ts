@@ -147,6 +147,20 @@ describe('the stage', () => {
     expect(texts('schedule-kept')).to.deep.equal(['all writers are on schedule, with a write every 10 ms']);
   });
 
+  it('shows each stall once, as provisional, as soon as the clients write again', async () => {
+    const silencesMs = [1200, 13_400];
+    const { stage, notes } = await rig({}, { silencesMs });
+    await stage.clientsWrite();
+    await stage.clientsWrite();
+    silencesMs.push(3100);
+    await stage.clientsWrite();
+    expect(notes).to.deep.equal(
+      [13, 3].map(
+        (seconds) => `provisional: writes stalled for about ${seconds} s; the data is not checked yet`,
+      ),
+    );
+  });
+
   it('closes a window whose scenario failed inside it', async () => {
     const { stage, result, kinds } = await rig();
     await failureOf(
