@@ -9,7 +9,7 @@ import { execa } from 'execa';
 const checkout = fileURLToPath(new URL('../../', import.meta.url));
 const ownScenario = join(checkout, 'test/fixtures/own-scenarios/standby-reset.ts');
 const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
-const readme = readFileSync(join(checkout, 'README.md'), 'utf8');
+const installGuide = readFileSync(join(checkout, 'docs/install.md'), 'utf8');
 const tsc = join(checkout, 'node_modules/typescript/bin/tsc');
 
 /** Ends what hangs; the whole suite takes about a minute. */
@@ -80,9 +80,9 @@ describe('the package', function () {
     const project = join(folder, name);
     await mkdir(project);
     await writeFile(join(project, 'package.json'), '{}');
-    // The project is set up as the README says.
-    const [, npmrc = expect.fail('the README has no line for .npmrc')] =
-      /^echo '(.+)' >> \.npmrc/m.exec(readme) ?? [];
+    // The project is set up as docs/install.md says.
+    const [, npmrc = expect.fail('docs/install.md has no line for .npmrc')] =
+      /^echo '(.+)' >> \.npmrc/m.exec(installGuide) ?? [];
     await writeFile(join(project, '.npmrc'), `${npmrc}\n`);
     await run(project, 'npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', source]);
     return project;

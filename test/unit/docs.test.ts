@@ -181,8 +181,9 @@ describe('the documentation', () => {
     }).timeout(60_000);
   }
 
-  it('shows every command in README.md', () => {
-    expect(shownCommands(read('README.md')).map(([verb]) => verb)).to.include.members(
+  it('shows every command outside the generated reference', () => {
+    const guides = pages.filter((page) => page.endsWith('.md') && !page.endsWith('docs/reference.md'));
+    expect(guides.flatMap((page) => shownCommands(read(page))).map(([verb]) => verb)).to.include.members(
       knownCommands.map((verb) => verb.name),
     );
   });
