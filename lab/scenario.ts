@@ -20,6 +20,8 @@ export interface Scenario {
   readonly needs: readonly Capability[];
   /** Returns the reason why the scenario does not apply to this cluster, or undefined if it does. */
   unsuited?(cluster: { stack: Stack; settings: Settings }): string | undefined;
+  /** For a scenario in YAML: each step as lab has understood it. */
+  readonly stepsInWords?: readonly string[];
   run(stage: Stage): Promise<void>;
   readonly checks: readonly Check[];
   /** The same on a user's Vagrant project. Absent if it needs knowledge of the cluster's software. */

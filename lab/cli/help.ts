@@ -4,8 +4,6 @@ import { aligned } from '../../reports/document/terminal/layout.ts';
 /** The summary of every command, under the headings of `lab --help`. */
 export const commandGroups: Readonly<Record<string, Record<string, string>>> = {
   Clusters: {
-    collect: 'copy the files of your own cluster from its servers',
-    audit: 'find problems in the files of your own cluster',
     up: 'start a cluster',
     down: 'stop a cluster',
     status: 'show running clusters and their health',
@@ -14,14 +12,18 @@ export const commandGroups: Readonly<Record<string, Record<string, string>>> = {
   },
   Experiments: {
     scenario: 'run a failure scenario and measure the clients',
-    measure: 'measure the clients of a real cluster while you break it',
+    nightly: 'run everything unattended and report regressions',
+    sweep: 'run a scenario with different settings and plot the stall',
     hunt: 'search for faults that lose data or the service',
-    tune: 'find the changes that shorten the stall, and prove them',
     replay: 'repeat a run in virtual time, to the end or to a moment',
     inject: 'break something by hand',
     heal: 'undo what is broken',
-    sweep: 'run a scenario with different settings and plot the stall',
-    nightly: 'run everything unattended and report regressions',
+  },
+  'Your own cluster': {
+    collect: 'copy the files of your own cluster from its servers',
+    audit: 'find problems in the files of your own cluster',
+    tune: 'find the changes that shorten the stall, and prove them',
+    measure: 'measure the clients of a real cluster while you break it',
   },
   Results: {
     explain: 'show where the time went',
@@ -71,7 +73,7 @@ function overview(program: CommandUnknownOpts): string {
     `Usage: lab ${program.usage()}`,
     '  lab scenario hard-halt --stack heartbeat-sarge     start here',
     ...groups,
-    `Options: ${flagsOf(program.options)}  --help\n`,
+    `Options\n${columns(program.options.map(({ flags, description }) => [flags, description]))}\n`,
   ].join('\n\n');
 }
 

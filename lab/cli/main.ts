@@ -102,7 +102,8 @@ function printError(thrown: unknown, context: CliContext, verbose: boolean): num
 function usageErrorOf(error: CommanderError, command = ''): UsageError {
   const known = knownCommands.some(({ name }) => name === command);
   const help = known ? `see 'lab ${command} --help'` : "'lab --help' lists the commands";
-  if (error.code === 'commander.help') return new UsageError('no command given', help);
+  if (error.code === 'commander.help')
+    return new UsageError(known ? 'no command given' : `unknown command '${command}'`, help);
   const [first = '', ...rest] = error.message.replace(/^error: /, '').split('\n');
   const suggestion = /^\((.*)\)$/.exec(rest.join(' '))?.[1]?.replace(/^Did/, 'did');
   const commandHint =

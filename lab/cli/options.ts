@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import { didYouMean } from '../util/input/did-you-mean.ts';
 import type { GlobalOptions, Subcommand } from './program.ts';
+import { durationSeconds } from '../util/time/duration.ts';
 
 export const stackOption = new Option(
   '--stack <name>',
@@ -78,22 +79,22 @@ export function withRunOptions<Args extends unknown[], Options extends OptionVal
   command.option('--repeat <n>', 'run each scenario n times');
   command.addOption(jobsOption);
   command.option('--seed <n>', `seed for the timing of the faults (default: ${defaultSeedHelp})`);
-  command.option(
-    '--max-stall <seconds>',
-    'longest stall that passes (default: calculated from the settings)',
-  );
+  command.option('--max-stall <time>', 'longest stall that passes (default: calculated from the settings)');
   return command as Command<Args, Options & RunOptions, GlobalOptions>;
 }
 
 /** Parses the value of --max-stall, in seconds. */
 export function maxStallOf(text: string | undefined): number | undefined {
-  return text === undefined ? undefined : parseSecondsToMs('--max-stall', text) / 1000;
+  return text === undefined ? undefined : durationSeconds(text, '--max-stall');
 }
 
 export const keepFailedOption = new Option(
   '--keep-failed',
   'stop at the first run that does not pass, and leave its cluster running',
 );
+
+/** For commands that only act with --yes. */
+export const previewOption = new Option('--dry-run', 'only list, as without --yes').conflicts('yes');
 
 export const defaultOut = 'lab-results';
 
@@ -155,16 +156,6 @@ export function countOf(option: string, text: string, least: number, most = Numb
   throw new UsageError(
     `${option} must be a whole number ${most === Number.MAX_SAFE_INTEGER ? `of at least ${least}` : `from ${least} to ${most}`}, not ${inQuotes(text)}`,
     `e.g. ${option} ${Math.max(least, Math.min(most, 5))}`,
-  );
-}
-
-/** @throws UsageError unless the time is positive and at most one day */
-export function parseSecondsToMs(option: string, text: string): number {
-  const seconds = Number(text);
-  if (seconds > 0 && seconds <= 86_400) return seconds * 1000;
-  throw new UsageError(
-    `${option} must be a positive number of seconds up to 86400, not ${inQuotes(text)}`,
-    `e.g. ${option} 60`,
   );
 }
 

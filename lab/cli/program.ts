@@ -19,7 +19,7 @@ export function createProgram() {
     .option('--json', 'print the result as JSON')
     .option('-q, --quiet', 'print no progress')
     .option('-v, --verbose', 'print the evidence for a result, and stack traces of errors')
-    .option('--no-colour', 'print without colour and animation (also with NO_COLOR or CI set)')
+    .option('--no-color, --no-colour', 'print without colour and animation (also with NO_COLOR or CI set)')
     .addOption(new Option('--name <lab>', "name of the lab (default: the stack's name)").env('LAB_NAME'))
     .addOption(
       new Option('--provider <name>', 'provider of the virtual machines (see: lab list providers)').env(

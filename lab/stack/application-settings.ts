@@ -130,3 +130,13 @@ export function whyNoLoad(stack: Stack, settings: Settings): string | undefined 
   const workloads = stack.services(settings).map(({ workload }) => workload);
   return workloads.some(writesToMount) ? undefined : 'the clients have no mount for the load to write to';
 }
+
+/**
+ * Returns the name of the setting that is meant if only case, `_` or `-` differ, as in `auto_failback` for
+ * `autoFailback`. Any other name is returned as it is.
+ */
+export function spelledAsSetting(stack: Pick<Stack, 'settings'>, typed: string): string {
+  const letters = (name: string): string => name.toLowerCase().replace(/[_-]/g, '');
+  const alike = allSettingsOf(stack).filter(({ name }) => letters(name) === letters(typed));
+  return alike.length === 1 ? (alike[0]?.name ?? typed) : typed;
+}

@@ -1,6 +1,6 @@
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { SettingValue } from './plans/plan.ts';
-import { allSettingsOf } from './application-settings.ts';
+import { allSettingsOf, spelledAsSetting } from './application-settings.ts';
 import { concealedAssignment, resolveSettings, settingsHint } from './settings.ts';
 import type { Settings, Stack } from '../stack.ts';
 import { namedValues } from '../util/text/counted.ts';
@@ -35,7 +35,7 @@ export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[])
         `--set needs name=value,value,..., not ${inQuotes(text)}`,
         'e.g. --set deadtime=5,10,30',
       );
-    const name = text.slice(0, at);
+    const name = spelledAsSetting(stack, text.slice(0, at));
     const setting = allSettingsOf(stack).find((each) => each.name === name);
     const values = setting?.schema.safeParse(value).success === true ? [value] : value.split(',');
     axes.set(name, [...new Set([...(axes.get(name) ?? []), ...values])]);

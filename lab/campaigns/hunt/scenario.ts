@@ -55,6 +55,7 @@ export function scenarioOf({ name, title, expect, steps }: NamedSteps): Scenario
   return {
     name,
     title: title ?? steps.map(stepInWords).join('; '),
+    stepsInWords: steps.map(stepInWords),
     question: 'Is data lost, or is the service down although a server could provide it?',
     needs: ['power', 'pause', 'network-rules'],
     // Returns why the steps cannot run on this stack, if so. The faults are built here only to validate their

@@ -10,7 +10,7 @@ import { huntVerdict, type Violation, type Hunt } from '../../results/hunts/hunt
 import { down } from '../../run/cluster/life-cycle.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { concealedAssignment } from '../../stack/settings.ts';
-import { durationSeconds } from '../../util/time/duration.ts';
+import { durationSeconds, campaignLimits } from '../../util/time/duration.ts';
 import { HostError, UsageError, exitCode } from '../../util/errors.ts';
 import { replaceFile } from '../../util/files/files.ts';
 import { holdLock } from '../../util/files/file-lock.ts';
@@ -43,6 +43,8 @@ import { auditStack } from '../load/built-in-files.ts';
 import { jobsOf, withRunner } from '../workers/runner.ts';
 import type { Runner } from '../../campaigns/workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
+import { withHomeLink } from '../../store/home-link.ts';
+import { updateHomePage } from '../results/home-page.ts';
 
 export const examples: Examples = [
   ['lab hunt ./my-cluster --for 4h', 'search your own cluster'],
@@ -76,7 +78,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('--resume [folder]', 'continue a hunt (default: the latest)')
     .option('--merge <folders...>', 'merge the shards of a hunt into one report')
     .addOption(jobsOption)
-    .option('--max-stall <seconds>', 'also report longer stalls (default: no limit)')
+    .option('--max-stall <time>', 'also report longer stalls (default: no limit)')
     .addOption(outOption)
     .action(async (stackArg, _options, command) => {
       const options = command.optsWithGlobals();
@@ -204,7 +206,7 @@ async function planHunt(
 function limitOf(options: HuntOptions): Hunt['limit'] {
   return {
     ...(options.tries !== undefined && { tries: countOf('--tries', options.tries, 1, 100_000) }),
-    ...(options.for !== undefined && { seconds: durationSeconds(options.for, '--for') }),
+    ...(options.for !== undefined && { seconds: durationSeconds(options.for, '--for', campaignLimits) }),
   };
 }
 
@@ -292,8 +294,9 @@ async function finish(
 ): Promise<void> {
   await saveHunt(folder, hunt);
   await writeFindings(folder, hunt, headlineOf);
-  await replaceFile(join(folder, 'report.html'), huntHtml(hunt));
+  await replaceFile(join(folder, 'report.html'), withHomeLink(huntHtml(hunt), folder));
   await replaceFile(join(folder, 'junit.xml'), huntJunit(hunt));
+  await updateHomePage(context, folder);
   const paths = { folder: relative(context.cwd, folder), results: relative(context.cwd, dirname(folder)) };
   const text = huntText(hunt, paths, Math.min(context.stdout.columns ?? 110, 110));
   printResult(context, options, { ...hunt, runs: undefined, verdict: huntVerdict(hunt), folder }, text);

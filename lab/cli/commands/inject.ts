@@ -4,10 +4,11 @@ import { serversOf } from '../../machines/topology.ts';
 import { inject } from '../../run/cluster/life-cycle.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { faultNamed } from '../../faults/parts/catalogue.ts';
-import { assignments, parseSecondsToMs } from '../options.ts';
+import { assignments } from '../options.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
+import { durationSeconds } from '../../util/time/duration.ts';
 
 /**
  * Some faults expire even without `lab heal`. They last this long, or twice the time of --for if that is
@@ -32,11 +33,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .argument('<fault>', 'what to break (see: lab list faults)')
     .argument('<node>', 'node to break it on, e.g. nfs01')
     .argument('[name=value...]', 'options of the fault')
-    .option('--for <seconds>', 'heal the fault after this many seconds (Ctrl-C heals it at once)')
+    .option('--for <time>', 'heal the fault after this many seconds (Ctrl-C heals it at once)')
     .action(async (name, node, words, _options, command) => {
       const options = command.optsWithGlobals();
       const faultType = faultNamed(name);
-      const holdMs = options.for === undefined ? undefined : parseSecondsToMs('--for', options.for);
+      const holdMs = options.for === undefined ? undefined : 1000 * durationSeconds(options.for, '--for');
       // A fault such as `flap` is driven by this process and cannot outlive it.
       if (faultType.endsWithProcess === true && holdMs === undefined)
         throw new UsageError(`${name} needs --for, because it ends with this command`, 'e.g. --for 30');

@@ -1,4 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { labsHome } from '../../run/cluster/lab-folder.ts';
@@ -6,17 +7,14 @@ import { providerCapabilities } from '../../provider.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
 import { editionsOf, periodDefault } from '../../stack/editions.ts';
-import { repairWindow } from '../../results/clients/final-repair.ts';
-import { openStore } from '../../store/open-store.ts';
+import type { Store } from '../../results/store.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { namedFaults, type NamedFault } from '../../faults/parts/catalogue.ts';
+import type { NamedFault } from '../../faults/parts/catalogue.ts';
 import { choiceOf, outOption } from '../options.ts';
 import { printResult, table, printNote } from '../output.ts';
 import { stacks } from '../registry/stacks.ts';
-import { providers } from '../registry/providers.ts';
-import { scenarios } from '../registry/scenarios.ts';
-import { isPath } from '../load/own-file.ts';
-import { worstOf } from '../../results/record.ts';
+import { isPath } from '../load/is-path.ts';
+import { longestStallOf } from '../results/longest-stall.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -100,17 +98,23 @@ async function listingOf(topic: Topic, context: CliContext, asked: ListRequest):
       return await stackListing(context, asked);
     case 'runs':
       return await runListing(context, asked);
-    case 'faults':
+    case 'faults': {
+      const { namedFaults } = await import('../../faults/parts/catalogue.ts');
       return {
         data: namedFaults.map(({ name, summary, options }) => ({ name, summary, options })),
         rows: namedFaults.flatMap(faultRows),
       };
-    case 'scenarios':
+    }
+    case 'scenarios': {
+      const { scenarios } = await import('../registry/scenarios.ts');
       return plain(scenarios.map(({ name, title, question, needs }) => ({ name, title, question, needs })));
-    case 'providers':
+    }
+    case 'providers': {
+      const { providers } = await import('../registry/providers.ts');
       return plain(
         providers.map(({ name, title }) => ({ name, title, capabilities: [...providerCapabilities[name]] })),
       );
+    }
     case 'settings':
       return settingListing(await loadStack(context, asked.stack));
     case 'labs': {
@@ -150,12 +154,20 @@ function settingListing(stack: Stack): Listing {
 }
 
 /** All stacks with their latest results; records that cannot be read are reported on stderr. */
+/** The store is imported only if it is needed, because it brings the migrations of all records. */
+async function storeIn(results: string): Promise<Store> {
+  const { openStore } = await import('../../store/open-store.ts');
+  return openStore(results);
+}
+
 async function stackListing(context: CliContext, { results }: ListRequest): Promise<Listing> {
-  const { runs, unreadable } = await openStore(results).read();
+  const { runs, unreadable } = existsSync(results)
+    ? await (await storeIn(results)).read()
+    : { runs: [], unreadable: [] };
   for (const { run, problem } of unreadable)
     printNote(context, `note: skipped ${run}, whose record cannot be read: ${problem}`);
   const data = stacks.map((stack) => stackRuns(stack, runs));
-  return { data, rows: data.flatMap(editionRows) };
+  return { data, rows: data.map(stackRow) };
 }
 
 /**
@@ -166,9 +178,10 @@ async function runListing(
   context: CliContext,
   { results, filter, ownStack, rebuild }: ListRequest,
 ): Promise<Listing> {
-  const store = openStore(results);
+  const store = await storeIn(results);
   const { runs, unreadable, notes } = rebuild ? await store.rebuild() : await store.read();
   for (const note of notes) printNote(context, `note: ${note}`);
+  const { scenarios } = await import('../registry/scenarios.ts');
   const known = {
     stack: stacks.map(({ name }) => name).concat(ownStack ?? []),
     scenario: scenarios.map(({ name }) => name),
@@ -190,18 +203,6 @@ function ensureKnown(what: string, name: string | undefined, known: readonly str
   const hint = `none of the recorded runs belongs to a ${what}`;
   if (known.length === 0) throw new UsageError(`unknown ${what} ${inQuotes(name)}`, hint);
   choiceOf([...new Set(known)].sort(), name, `unknown ${what}`);
-}
-
-/**
- * Returns the longest stall of all windows of a run. A stall that went on into lab's final repair is given
- * until then.
- */
-function longestStallOf(run: RunSummary): string {
-  const seconds = worstOf([run, ...run.windows])?.stallSeconds ?? null;
-  if (seconds === null) return '-';
-  const hasSteppedIn =
-    run.phases.some(({ name }) => name === 'open') && run.windows[0]?.name === repairWindow;
-  return hasSteppedIn ? `> ${(run.stallSeconds ?? 0).toFixed(1)} s` : `${seconds.toFixed(1)} s`;
 }
 
 function runRow(run: RunSummary): Row {
@@ -230,25 +231,16 @@ async function loadStack(context: CliContext, asked: string | undefined): Promis
 
 function renderTable(topic: Topic, rows: readonly Row[], titled: boolean): string {
   if (rows.length === 0) return `no ${topic}`;
-  const hidden = [topic === 'scenarios' ? 'title' : '', titled ? 'article' : ''];
+  const hidden = topic === 'scenarios' ? ['title'] : [];
   const keys = new Set(rows.flatMap((row) => Object.keys(row)));
   const columns = [...keys].filter((column) => !hidden.includes(column));
   const body = table([columns, ...rows.map((row) => columns.map((column) => cell(row[column])))]);
   return titled ? `${topic.toUpperCase()}\n${body}` : body;
 }
 
-/**
- * Returns one row per edition. The article is the last column, because double-width characters in its title
- * would break the alignment.
- */
-function editionRows({ name, article, editions }: StackRuns): Row[] {
-  return editions.map((each) => ({
-    name,
-    edition: each.edition,
-    platform: each.platform,
-    'latest results': describeRuns(each),
-    article: article === null ? 'none' : `${article.title} (${article.author}, ${article.date})`,
-  }));
+/** Only the first edition can run. --json has all of them, and the article. */
+function stackRow({ name, title, editions: [current] }: StackRuns): Row {
+  return { name, title, 'latest results': current && describeRuns(current) };
 }
 
 function cell(value: unknown): string {
@@ -283,8 +275,8 @@ function newest(runs: readonly RunSummary[], verdict: RunSummary['verdict']) {
 
 /** Returns e.g. `hard-halt passed 2026-11-21; link-flap failed 2026-11-20`. */
 export function describeRuns(runs: StackRuns['editions'][number]): string {
-  const { edition, ran, newestPass, newestFail } = runs;
-  if (!ran) return edition === 'period' ? 'none; for lab plan only' : 'none yet';
+  const { ran, newestPass, newestFail } = runs;
+  if (!ran) return 'none yet';
   const describe = (run: ReturnType<typeof newest>, how: string): string[] =>
     run === null ? [] : [`${run.scenario} ${how} ${run.startedAt.slice(0, 10)}`];
   return [...describe(newestPass, 'passed'), ...describe(newestFail, 'failed')].join('; ');

@@ -88,6 +88,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       rules,
       accept,
       notifyUrl: request.notifyUrl,
+      reports: options.reports === undefined ? undefined : resolve(context.cwd, options.reports),
     });
     if (options.json !== true && failedCells(report.night, report.runs).length > 0)
       print(context, 'Repeat: lab nightly --failed');

@@ -8,9 +8,10 @@ import type { Pruning, Retention } from '../../results/store.ts';
 import { openStore } from '../../store/open-store.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { columns } from '../help.ts';
-import { countOf, outOption } from '../options.ts';
+import { countOf, outOption, previewOption } from '../options.ts';
 import { print, printJson, table, printNote } from '../output.ts';
 import { pruneSpace, type CachedImage, type SavedCluster, type Space } from '../labs/prune-space.ts';
+import { updateHomePage } from '../results/home-page.ts';
 
 export const examples: Examples = [
   ['lab prune', 'show what is using disk space'],
@@ -35,6 +36,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('--frozen', 'delete stopped clusters with their snapshots, in all folders')
     .option('--images', 'delete images that no cluster needs; they are built again when needed')
     .option('--yes', 'really delete; without it, only list')
+    .addOption(previewOption)
     .addOption(outOption)
     .action((_options, command) => prune(context, command.optsWithGlobals()));
 }
@@ -62,6 +64,7 @@ async function prune(context: CliContext, options: PruneOptions): Promise<void> 
     );
   const folder = resolve(context.cwd, options.out);
   const pruning = prunesRuns ? await pruneRuns(folder, retention, remove) : noRuns;
+  if (prunesRuns && remove) await updateHomePage(context, folder);
   const found = await pruneSpace(context, { ...space, olderThanDays: retention.olderThanDays, remove });
   if (options.json === true) {
     printJson(context, { removed: remove, ...pruning, ...found });

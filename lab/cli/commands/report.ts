@@ -1,13 +1,15 @@
 import { Option } from '@commander-js/extra-typings';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { z } from 'zod';
-import { UsageError, inQuotes, exitCode } from '../../util/errors.ts';
+import { UsageError, inQuotes, exitCode, HostError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { counted } from '../../util/text/counted.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { notifyOption, outOption, reportsOption } from '../options.ts';
 import { printNote } from '../output.ts';
-import { exitCodeOf, reportRun, printRuns } from '../results/print-run.ts';
+import { exitCodeOf, reportRun, printRuns, displayPath } from '../results/print-run.ts';
 import { sweepsIn } from '../../store/run-folder.ts';
 import { isNonRunEntry, latestRun, readRuns, runsIn, noRuns, judgedAgain } from '../results/records.ts';
 import { writeSweepReports, printSweep, writeReports } from '../results/run-reports.ts';
@@ -19,9 +21,11 @@ import { validJson } from '../../util/input/strict-schema.ts';
 import { examplesText } from '../help.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
 import { readTuning, reportTuning } from '../tune/results.ts';
+import { updateHomePage } from '../results/home-page.ts';
 
 export const examples: Examples = [
   ['lab report', 'the latest run'],
+  ['lab report --open', 'all results, in a browser'],
   ['lab report lab-results/*', 'all runs, except those of sweeps, hunts and tunings'],
   ['lab report lab-results/* --summary', 'median, worst and spread of all runs'],
   ['lab report tune-20270105T085515Z-shop', 'a tuning'],
@@ -40,6 +44,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     )
     .option('--sweep', 'redraw a sweep instead: give its folder (default: the latest sweep)')
     .option('--night', 'redraw a night instead: give its id (default: the latest night)')
+    .option('--open', 'open the page of all results in a browser')
     .addOption(reportsOption)
     .option('--summary', 'summarise all runs together: median, worst and spread')
     .addOption(outOption)
@@ -50,7 +55,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         throw new UsageError('--sweep cannot be combined with --night', 'run lab report once for each');
       const draw =
         options.sweep === true ? reportSweep : options.night === true ? regenerateNightReports : reportRuns;
-      context.exitWith(await draw(context, options, results, asked));
+      const isOnlyOpened = options.open === true && draw === reportRuns && asked.length === 0;
+      if (!isOnlyOpened) context.exitWith(await draw(context, options, results, asked));
+      // A night has updated the page.
+      if (draw === regenerateNightReports && options.open !== true) return;
+      const home = await updateHomePage(context, results);
+      if (options.open === true) await openInBrowser(context, home, results);
     });
   report
     .command('merge')
@@ -92,6 +102,16 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       };
       context.exitWith(await mergeAndPrint(context, options, request));
     });
+}
+
+/** @throws UsageError if there are no results, HostError if their page could not be written */
+async function openInBrowser(context: CliContext, page: string | undefined, results: string): Promise<void> {
+  if (!existsSync(results)) throw noRuns(results);
+  if (page === undefined)
+    throw new HostError(`there is no page of the results in ${results}`, 'see the note above');
+  printNote(context, `opening ${displayPath(context, page)}`);
+  const { default: open } = await import('open');
+  await open(pathToFileURL(page).href);
 }
 
 /** Judges recorded runs again and regenerates their reports. @returns the exit code */

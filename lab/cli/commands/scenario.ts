@@ -27,6 +27,7 @@ import { checkOwn } from '../load/check-own.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
 import { whyUnsuited } from '../../scenario.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
+import { updateHomePage } from '../results/home-page.ts';
 
 export const examples: Examples = [
   ['lab scenario hard-halt --stack heartbeat-sarge', 'start here'],
@@ -56,7 +57,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       'in a Vagrant project: break this server, or each in turn (default: the active one)',
     )
     .option('--failed', 'repeat the newest runs that did not pass, with the same settings and timing')
-    .option('--check', 'validate your scenario or stack files without starting anything')
+    .option('--dry-run, --check', 'validate your scenario or stack files without starting anything')
     .option('--keep', 'leave the cluster running afterwards')
     .addOption(keepFailedOption)
     .option('--pcap', 'also save all network traffic')
@@ -113,6 +114,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         const savedRuns = records.map((record) => ({ record, directory: join(results, record.id) }));
         await writeReports(context, options, savedRuns, skipped + Math.max(0, planned - records.length));
         printRuns(context, options, records, { asRepeats: repeat > 1 });
+        await updateHomePage(context, results);
       }
       if (options.json !== true) {
         const scope = [names.join(', '), stack].filter(Boolean).join(' on ');

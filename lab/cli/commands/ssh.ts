@@ -11,9 +11,9 @@ import { atHostPace } from '../../util/time/lab-clock.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { attach } from '../../run/cluster/life-cycle.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { parseSecondsToMs } from '../options.ts';
 import { printJson } from '../output.ts';
 import { ensureNodeExists, labToInspect, specOf } from '../labs/request.ts';
+import { durationSeconds } from '../../util/time/duration.ts';
 
 export const examples: Examples = [
   ['lab ssh nfs01', 'open a shell'],
@@ -29,11 +29,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     )
     .argument('<node>', 'name of the node, e.g. nfs01')
     .argument('[command...]', 'command with its arguments, after --')
-    .option('--timeout <seconds>', 'time limit for the command', '3600')
+    .option('--timeout <time>', 'time limit for the command', '3600')
     .option('-n, --no-input', 'do not read standard input; needed in "while read" loops')
     .action(async (node, words, _options, command) => {
       const options = command.optsWithGlobals();
-      const timeoutMs = parseSecondsToMs('--timeout', options.timeout);
+      const timeoutMs = 1000 * durationSeconds(options.timeout, '--timeout');
       const spec = await specOf(await labToInspect(context, options), context);
       ensureNodeExists(spec, node);
       using lab = await attach(spec, context.signal);

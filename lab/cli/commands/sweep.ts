@@ -27,6 +27,7 @@ import {
   seedOf,
   stackOption,
   withRunOptions,
+  reportsOption,
 } from '../options.ts';
 import { printResult, printNote } from '../output.ts';
 import { exitCodeOf } from '../results/print-run.ts';
@@ -35,7 +36,7 @@ import { prepareHost } from '../labs/ready-host.ts';
 import { labRequest, type ClusterOptions } from '../labs/request.ts';
 import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
-import { writeSweepReports, printSweep } from '../results/run-reports.ts';
+import { writeSweepReports, printSweep, writeReports } from '../results/run-reports.ts';
 import { jobsOf, withRunner } from '../workers/runner.ts';
 import type { Runner } from '../../campaigns/workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
@@ -43,6 +44,7 @@ import { estimateOf } from '../../campaigns/nightly/estimate.ts';
 import { formatDuration } from '../../util/time/duration.ts';
 import { summaryOf } from '../../results/summarise.ts';
 import { counted } from '../../util/text/counted.ts';
+import { updateHomePage } from '../results/home-page.ts';
 
 export const examples: Examples = [
   ['lab sweep hard-halt --stack heartbeat-sarge --set deadtime=5,10,30', 'three combinations'],
@@ -64,6 +66,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(keepFailedOption)
     .option('--dry-run', 'check all combinations, show the estimated time and exit')
     .addOption(outOption)
+    .addOption(reportsOption)
     .action(async (name, stackArg, _options, command) => {
       const options = command.optsWithGlobals();
       const scenario = await scenarioFrom(name, context.cwd);
@@ -134,6 +137,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         });
       } finally {
         if (records().length > 0) printSweep(context, options, folder, records(), runs);
+        const saved = records().map((record) => ({ record, directory: join(folder, record.id) }));
+        if (options.reports !== undefined)
+          await writeReports(context, { ...options, out: folder }, saved, runs - saved.length);
+        await updateHomePage(context, results);
       }
       context.exitWith(exitCodeOf(records()));
     });

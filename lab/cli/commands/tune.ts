@@ -1,31 +1,5 @@
-import { rm } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
-import type { ProofStep } from '../../campaigns/tune/proof.ts';
-import { openRuns } from '../../campaigns/tune/runs.ts';
-import { estimateTimeLeft } from '../../campaigns/tune/time-left.ts';
-import { tune, type TuningRequest, candidateOf } from '../../campaigns/tune/tune.ts';
-import { openTuningFolder, type TuningFolder } from '../../campaigns/tune/tuning-folder.ts';
-import type { Goal, Tuning } from '../../results/tuning.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
-import type { Scenario } from '../../scenario.ts';
-import { whyUnsupported } from '../../stack/provider-support.ts';
-import { HostError, UsageError, exitCode, inQuotes } from '../../util/errors.ts';
-import { holdLock } from '../../util/files/file-lock.ts';
-import { makeFolder } from '../../util/files/make-folder.ts';
-import { durationSeconds } from '../../util/time/duration.ts';
-import { prepareHost } from '../labs/ready-host.ts';
-import { labRequest } from '../labs/request.ts';
-import { ensureSuited, scenarioFrom } from '../load/own-scenario.ts';
-import { jobsOption, oneStack, outOption, sameStackOption, setOption, stackArgument } from '../options.ts';
-import { printNote } from '../output.ts';
-import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
-import { scenarioNamed } from '../registry/scenarios.ts';
-import { styleOf, withProgress } from '../terminal/progress.ts';
-import { filesSubject } from '../tune/files-subject.ts';
-import { stackSubject } from '../tune/stack-subject.ts';
-import { jobsOf, withRunner } from '../workers/runner.ts';
-import { workersView } from '../workers/view.ts';
-import { printCandidate, reportTuning, saveTuning } from '../tune/results.ts';
+import { jobsOption, outOption, sameStackOption, setOption, stackArgument } from '../options.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 
 export const examples: Examples = [
   ['lab tune ./my-cluster', 'as far as is safe, without giving anything up'],
@@ -43,165 +17,18 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(sameStackOption)
     .addOption(setOption)
     .option(
-      '--max-stall <seconds>',
+      '--max-stall <time>',
       "the goal, or a share of today's stall such as 50% (default: as short as is safe)",
     )
-    .option('--ride-out <seconds>', 'the longest pause that must not cause a failover (default: as before)')
+    .option('--ride-out <time>', 'the longest pause that must not cause a failover (default: as before)')
     .option('--scenarios <names>', 'comma-separated list of further scenarios for the proof')
     .option('--for <time>', 'start no run that would end later than this, e.g. 1h')
     .option('--dry-run', 'only show the patch and the commands that it would try first, without machines')
     .addOption(jobsOption)
     .addOption(outOption)
     .action(async (stackArg, _options, command) => {
+      // The help does not need the rest of lab.
+      const { tuneCluster } = await import('../tune/tune-cluster.ts');
       await tuneCluster(context, command.optsWithGlobals(), stackArg);
     });
-}
-
-type TuneOptions = GlobalOptions & {
-  out: string;
-  stack?: string;
-  set?: string[];
-  maxStall?: string;
-  rideOut?: string;
-  scenarios?: string;
-  for?: string;
-  jobs?: number;
-  dryRun?: true;
-};
-
-async function tuneCluster(context: CliContext, options: TuneOptions, stackArg?: string): Promise<void> {
-  const rideOutSeconds = rideOutOf(options.rideOut);
-  const limitSeconds = options.for === undefined ? undefined : durationSeconds(options.for, '--for');
-  const stack = oneStack(stackArg, options.stack) ?? context.env['LAB_STACK'];
-  const maxStallPercent = percentOf(options.maxStall);
-  const maxStall = maxStallPercent === undefined ? options.maxStall : undefined;
-  // With a name of its own, the request takes no settings from a lab that is running.
-  const request = await labRequest(
-    context,
-    { ...options, maxStall, name: 'tune' },
-    { stack, set: options.set },
-  );
-  // The goal is judged for the whole tuning. Each run keeps the limit that follows from its settings.
-  const { maxStallSeconds = request.spec.stack.maxStallSeconds ?? null, ...spec } = request.spec;
-  const goal: Goal = { maxStallSeconds, rideOutSeconds };
-  const steps = await proofSteps(spec, options.scenarios, context.cwd);
-
-  await makeFolder(spec.home, { mode: 0o700 });
-  const copies = join(spec.home, '.tune');
-  await using _lock = await holdLock(`${copies}.lock`, 'tuning a cluster', { what: spec.home });
-  const path = spec.stack.twin?.(spec.settings).path;
-  const removeCopies = (): Promise<void> => rm(copies, { recursive: true, force: true });
-  await removeCopies();
-  await using cleanup = new AsyncDisposableStack();
-  cleanup.defer(removeCopies);
-  const subject =
-    path === undefined
-      ? stackSubject(spec, context)
-      : await filesSubject({ spec, path, givenSettings: request.givenSettings, copies }, context);
-  if (options.dryRun === true) {
-    printCandidate(context, options, await candidateOf(subject, goal));
-    return;
-  }
-  const folder = await openTuningFolder(resolve(context.cwd, options.out), spec.stack.name);
-  const tuning = await runTuning(
-    context,
-    options,
-    { spec, folder, limitSeconds },
-    { subject, goal, maxStallPercent, steps },
-  );
-  await saveTuning(tuning, folder.path);
-  await reportTuning(context, options, tuning, folder.path);
-  context.exitWith(exitCode[tuning.verdict]);
-}
-
-/** Returns undefined for a goal in seconds. */
-function percentOf(maxStall = ''): number | undefined {
-  if (!maxStall.endsWith('%')) return undefined;
-  const percent = Number(maxStall.slice(0, -1));
-  if (percent > 0 && percent <= 100) return percent;
-  throw new UsageError(
-    `--max-stall must be more than 0% and at most 100%, not ${inQuotes(maxStall)}`,
-    'e.g. --max-stall 50%',
-  );
-}
-
-function rideOutOf(text: string | undefined): number | null {
-  if (text === undefined) return null;
-  const seconds = Number(text);
-  if (seconds >= 0.5 && seconds <= 290) return seconds;
-  throw new UsageError(
-    `--ride-out must be a number of seconds from 0.5 to 290, not ${inQuotes(text)}`,
-    'e.g. --ride-out 4',
-  );
-}
-
-/** @throws UsageError or HostError if a scenario cannot run on this cluster */
-async function proofSteps(spec: LabSpec, asked = '', cwd: string): Promise<TuningRequest['steps']> {
-  const suits = (scenario: Scenario): boolean => scenario.unsuited?.(spec) === undefined;
-  const cut =
-    ['fencing-race', 'minority-cut'].map(scenarioNamed).find(suits) ?? scenarioNamed('cluster-link-cut');
-  const usual: TuningRequest['steps'] = [
-    { scenario: scenarioNamed('power-cut'), role: 'crash' },
-    { scenario: scenarioNamed('planned-switchover'), role: 'move' },
-    { scenario: cut, role: 'cut' },
-    { scenario: scenarioNamed('short-pause'), role: 'pause' },
-  ];
-  const names = new Set(asked.split(',').map((name) => name.trim()));
-  const further: ProofStep[] = [];
-  for (const name of names)
-    if (name !== '' && usual.every(({ scenario }) => scenario.name !== name))
-      further.push({ scenario: await scenarioFrom(name, cwd), role: 'asked' });
-  for (const { scenario } of [...usual, ...further]) {
-    ensureSuited(scenario, spec);
-    const why = whyUnsupported(spec.provider, scenario.needs);
-    if (why !== undefined)
-      throw new HostError(`the proof needs ${scenario.name}, but ${why}`, 'use --provider qemu');
-  }
-  return [...usual, ...further];
-}
-
-interface Place {
-  spec: LabSpec;
-  folder: TuningFolder;
-  limitSeconds: number | undefined;
-}
-
-/** The frozen clusters of an unfinished tuning are kept, so that it can continue without building them again. */
-function runTuning(
-  context: CliContext,
-  options: TuneOptions,
-  { spec, folder, limitSeconds }: Place,
-  request: Pick<TuningRequest, 'subject' | 'goal' | 'maxStallPercent' | 'steps'>,
-): Promise<Tuning> {
-  return withProgress(context, options, async (progress) => {
-    await prepareHost(context, spec, progress);
-    const jobs = await jobsOf(context, options, spec, 16);
-    const timeLeft = estimateTimeLeft(jobs);
-    const screen = { stream: context.stderr, style: styleOf(context, options), runs: Infinity, jobs };
-    const view = options.quiet === true ? progress : workersView({ ...screen, tally: timeLeft.text });
-    const place = { home: spec.home, inWorkers: jobs > 1, keepsClusters: true, view };
-    return await withRunner(context, place, async (runner) => {
-      const { signal } = context;
-      const { rideOutSeconds } = request.goal;
-      const runs = openRuns({
-        runner,
-        folder,
-        jobs,
-        limitSeconds,
-        rideOutSeconds,
-        timeLeft,
-        progress: view,
-        signal,
-      });
-      try {
-        const tuning = await tune({ ...request, runs, timeLeft, say: view.note });
-        await runs.end({ isFinished: tuning.verdict !== 'unknown' });
-        return tuning;
-      } catch (error) {
-        await runs.end({ isFinished: false });
-        if (signal.aborted) printNote(context, 'The finished runs are saved. The same command continues.');
-        throw error;
-      }
-    });
-  });
 }

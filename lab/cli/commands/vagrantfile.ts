@@ -19,17 +19,19 @@ import { writeOut, type OutFile } from '../write-out.ts';
 const vagrantProviders: readonly VagrantProvider[] = ['virtualbox', 'libvirt'];
 
 export const examples: Examples = [
-  ['lab vagrantfile heartbeat-sarge', 'for VirtualBox'],
-  ['lab vagrantfile heartbeat-sarge --provider libvirt', 'for libvirt'],
   [
     'lab vagrantfile heartbeat-sarge --standalone --out cluster',
     'works without lab: cd cluster && vagrant up',
   ],
+  ['lab vagrantfile heartbeat-sarge', 'only the machines and networks, for VirtualBox'],
+  ['lab vagrantfile heartbeat-sarge --provider libvirt', 'the same for libvirt'],
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
   withStackArgument(subcommand, editionOption)
-    .description('Write a Vagrantfile for a cluster, for VirtualBox or libvirt.')
+    .description(
+      "Write a Vagrantfile for a cluster, for VirtualBox or libvirt. With --standalone, it also sets up the DRBD disks and the cluster; without, it has only the machines that 'lab up' provisions.",
+    )
     .option('--box <name>', "Vagrant box (default: from lab.yaml, then one made from Debian's cloud image)")
     .option('--box-version <version>', 'version of the box, e.g. 12.20240905.1 or "~> 12.0"')
     .option('--box-url <url>', 'address from which Vagrant downloads the box')

@@ -16,7 +16,7 @@ import { currentSystems } from '../../machines/platforms/current-systems.ts';
 import { stacks } from '../registry/stacks.ts';
 import type { ProviderOptions } from '../registry/providers.ts';
 import { editionsOf } from '../../stack/editions.ts';
-import { isPath } from '../load/own-file.ts';
+import { isPath } from '../load/is-path.ts';
 import { TwinOptions } from '../../own-cluster/twin-options.ts';
 import { Acceptance } from '../../own-cluster/audit/accept.ts';
 import type { ProviderChoice } from '../../machines/host/candidates.ts';

@@ -5,7 +5,8 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { clusterRequest, type ClusterOptions } from '../labs/request.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { scenarioNamed } from '../registry/scenarios.ts';
-import { isPath, ownExports, invalidFile } from './own-file.ts';
+import { ownExports, invalidFile } from './own-file.ts';
+import { isPath } from './is-path.ts';
 import { loadScenario, ensureSuited } from './own-scenario.ts';
 import { printResult } from '../output.ts';
 
@@ -48,7 +49,13 @@ export async function checkOwn(
   // Settings can only be checked against a stack, so this asks for one if lab.yaml names none.
   if (cluster === undefined && hasSettings(options)) cluster = await clusterRequest(context, options);
   if (cluster !== undefined) for (const scenario of scenarios) ensureSuited(scenario, cluster);
-  const lines = valid.map(({ given, kind, name, title }) => `${given}: ${kind} ${name} is valid (${title})`);
+  const lines = valid.flatMap(({ given, kind, name, title }) => {
+    const { stepsInWords = [] } = scenarios.find((each) => kind === 'scenario' && each.name === name) ?? {};
+    return [
+      `${given}: ${kind} ${name} is valid (${title})`,
+      ...stepsInWords.map((step, n) => `  ${n + 1}. ${step}`),
+    ];
+  });
   printResult(context, options, valid, lines.join('\n'));
 }
 

@@ -5,18 +5,8 @@ import { schemaProblems } from '../../util/input/strict-schema.ts';
 import { importOwnModule } from './own-module.ts';
 import { stacks } from '../registry/stacks.ts';
 import { scenarios } from '../registry/scenarios.ts';
-import { isVagrantfile } from '../../stack/vagrant-project.ts';
 
 const exampleHint = 'docs/own-scenarios.md has a complete example';
-
-/** Returns true if an argument looks like a path rather than the name of a built-in stack or scenario. */
-export function isPath(text: string): boolean {
-  return (
-    isVagrantfile(text) ||
-    /[/\\]/.test(text) ||
-    /^\.\.?$|\.(?:[cm]?[jt]s|tar(?:\.\w+)?|t[gbx]z2?|ya?ml)$/i.test(text)
-  );
-}
 
 export type OwnExports = Readonly<Record<string, unknown>>;
 

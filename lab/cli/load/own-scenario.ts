@@ -5,7 +5,8 @@ import { nearest } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { capabilities } from '../../provider.ts';
 import { scenarioFiles, type Scenario, whyUnsuited } from '../../scenario.ts';
-import { checkedExport, isPath, ownExports, type OwnExports } from './own-file.ts';
+import { checkedExport, ownExports, type OwnExports } from './own-file.ts';
+import { isPath } from './is-path.ts';
 import { oneOf, strictShape } from '../../util/input/strict-schema.ts';
 import { stacks } from '../registry/stacks.ts';
 import { scenarioNamed, scenarios } from '../registry/scenarios.ts';
@@ -25,6 +26,7 @@ const OwnScenario = strictShape({
   question: nonEmptyText,
   needs: z.array(oneOf(capabilities)),
   unsuited: functionSchema('it returns why the scenario does not apply to a cluster').optional(),
+  stepsInWords: z.array(z.string()).optional(),
   run: functionSchema('it performs the steps of the scenario'),
   onProject: z.looseObject({}).optional(),
   checks: z

@@ -13,8 +13,8 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { idOf } from '../../util/files/private-commands.ts';
 import { withId } from '../../util/text/hidden-id.ts';
 import { hidden, shownCommand } from '../../util/text/shown-command.ts';
-import { durationMs, durationSeconds, formatDuration } from '../../util/time/duration.ts';
-import { assignments, choiceOf, clientAndLoadSettings, parseSecondsToMs } from '../options.ts';
+import { durationSeconds } from '../../util/time/duration.ts';
+import { assignments, choiceOf, clientAndLoadSettings } from '../options.ts';
 import type { CliContext } from '../program.ts';
 
 type Texts = Partial<
@@ -85,37 +85,25 @@ function shownWithId(command: string): string {
 }
 
 function rtoOf({ rto, maxStall }: MeasureOptions): number | undefined {
-  if (rto === undefined) return maxStall === undefined ? undefined : objectiveOf('--max-stall', maxStall);
-  if (maxStall === undefined) return objectiveOf('--rto', rto);
+  if (rto === undefined) return maxStall === undefined ? undefined : durationSeconds(maxStall, '--max-stall');
+  if (maxStall === undefined) return durationSeconds(rto, '--rto');
   throw new UsageError('--rto is another name for --max-stall', 'give only one of them');
 }
 
 function rpoOf(text: string | undefined, targets: readonly Target[]): number | undefined {
   if (text === undefined) return undefined;
-  if (targets.some(isDataTarget)) return /^0+s?$/.test(text) ? 0 : objectiveOf('--rpo', text);
+  if (targets.some(isDataTarget)) return durationSeconds(text, '--rpo', { least: 0 });
   throw new UsageError(
     '--rpo needs a target that writes data',
     'add a folder, or a postgres:// or mysql:// URL; lab cannot count what other clients lose',
   );
 }
 
-/** Parses a number of seconds, or a time with units, such as `30s` or `1h30m`. */
-function objectiveOf(option: string, text: string): number {
-  const seconds = /^(?:\d+(?:\.\d+)?(?:ms|[hms]))+$/.test(text) ? String(durationMs(text) / 1000) : text;
-  return parseSecondsToMs(option, seconds) / 1000;
-}
-
 /** A keeper hears from lab once a second, and a busy machine may be late. */
 const shortestOfflineSeconds = 5;
 
 function secondsOf(option: string, text: string, least: number): number {
-  const seconds = /^\d{1,6}s$/.test(text) ? Number.parseInt(text) : durationSeconds(text, option);
-  const most = longestMeasurementMs / 1000;
-  if (seconds >= least && seconds <= most) return seconds;
-  throw new UsageError(
-    `${option} must be from ${formatDuration(least)} to ${formatDuration(most)}, not ${inQuotes(text)}`,
-    `e.g. ${option} 10m`,
-  );
+  return durationSeconds(text, option, { least, most: longestMeasurementMs / 1000 });
 }
 
 function limitedText(option: string, text: string | undefined, maxLength: number): string | undefined {

@@ -14,6 +14,7 @@ import { printPaths, printRun, tryWritePage } from '../results/print-run.ts';
 import { writeReports } from '../results/run-reports.ts';
 import { makePrivateFolder, type ResultOptions } from './folders.ts';
 import { writeSeriesPages } from './series-page.ts';
+import { updateHomePage } from '../results/home-page.ts';
 
 type Options = GlobalOptions & ResultOptions;
 
@@ -47,6 +48,7 @@ export async function reportMeasurement(
     await printPaths(context, { ...options, isSingleRun: true }, page);
   await writeReports(context, options, [{ record, directory }], 0);
   await writeSeriesPages(context, options, [record]);
+  await updateHomePage(context, options.out);
   return record;
 }
 

@@ -12,6 +12,7 @@ import { print, printNote } from '../output.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { displayPath } from '../results/print-run.ts';
 import { judgedAgain } from '../results/records.ts';
+import { withHomeLink } from '../../store/home-link.ts';
 
 /**
  * Writes the page of each series to which one of these runs belongs, with all its drills in the results
@@ -39,7 +40,12 @@ export async function writeSeriesPages(
           page: relative(folder, join(results, drill.page)).split(sep).join('/'),
         }));
         const isSeriesPage = (text: string): boolean => text.includes(seriesFooter);
-        await replaceOwnFile(join(folder, file), renderSeriesHtml(drills, unreadable), isSeriesPage);
+        const page = renderSeriesHtml(drills, unreadable);
+        await replaceOwnFile(
+          join(folder, file),
+          folder === results ? withHomeLink(page, folder, folder) : page,
+          isSeriesPage,
+        );
       }
       if (options.json !== true)
         print(

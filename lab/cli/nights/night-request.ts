@@ -3,7 +3,7 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
 import { labsHome } from '../../run/cluster/lab-folder.ts';
 import { checkedUrl, defaultNight, nightlyFile, readNightConfig } from '../../campaigns/nightly/config.ts';
-import { durationSeconds } from '../../util/time/duration.ts';
+import { durationSeconds, campaignLimits } from '../../util/time/duration.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';
 import type { LabTime, Provider } from '../../provider.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
@@ -16,7 +16,7 @@ import { scenarios } from '../registry/scenarios.ts';
 import type { NightOptions } from './night-options.ts';
 import type { NewNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { Scenario } from '../../scenario.ts';
-import { isPath } from '../load/own-file.ts';
+import { isPath } from '../load/is-path.ts';
 import { loadScenario } from '../load/own-scenario.ts';
 import { stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
@@ -52,7 +52,7 @@ export async function nightRequest(
     out: resolve(context.cwd, options.out ?? config.out ?? defaultOut),
     seed: seedOf(options.seed, 1) ?? config.seed,
     maxStallSeconds: maxStallOf(options.maxStall) ?? config.maxStall,
-    budgetSeconds: budget === undefined ? undefined : durationSeconds(budget, budgetSource),
+    budgetSeconds: budget === undefined ? undefined : durationSeconds(budget, budgetSource, campaignLimits),
     shard: options.shard === undefined ? null : parseShard(options.shard),
     notifyUrl: options.notify === undefined ? config.notify : checkedUrl(options.notify, '--notify'),
   };

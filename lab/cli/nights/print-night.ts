@@ -28,6 +28,7 @@ import { Rules } from '../../results/nights/judgement.ts';
 import { openStore } from '../../store/open-store.ts';
 import { counted } from '../../util/text/counted.ts';
 import { missingShards } from '../../campaigns/nightly/regressions/gather-night.ts';
+import { updateHomePage } from '../results/home-page.ts';
 
 export interface NightParts extends Pick<NightOutputs, 'writers' | 'notify'> {
   renderText: (report: NightReport, layout: Layout) => string;
@@ -57,6 +58,7 @@ export async function finishNight(
   const finished = await concludeNight(asked, outputsOf(context, parts));
   if (options.json === true) printJson(context, jsonOf(context, finished.report, parts));
   else printNight(context, options, asked.out, finished.report, parts);
+  await updateHomePage(context, asked.out);
   return finished;
 }
 
@@ -142,6 +144,7 @@ export async function mergeAndPrint(
   asked: MergeRequest,
 ): Promise<number> {
   const { merged, nights } = await mergeNights(asked, outputsOf(context));
+  await updateHomePage(context, asked.out);
   const { copied, present } = merged;
   for (const { folder, run, problem } of merged.unreadable)
     printNote(context, `note: ${displayPath(context, join(folder, run))} was skipped: ${problem}`);

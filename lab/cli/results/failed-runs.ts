@@ -10,7 +10,7 @@ import { LabError, UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { labRequest, type RequestedLab } from '../labs/request.ts';
-import { isPath } from '../load/own-file.ts';
+import { isPath } from '../load/is-path.ts';
 import { defaultOut } from '../options.ts';
 import { printNote } from '../output.ts';
 import { judgedAgain, noteUnreadable } from './records.ts';

@@ -17,6 +17,7 @@ import { layoutOf, print, printColoured, printJson, printNote } from '../output.
 import type { FinishedRun } from '../../run/record/save-record.ts';
 import { eachServerSection } from '../../../reports/runs/each-server.ts';
 import { terminalText } from '../../../reports/document/terminal.ts';
+import { withHomeLink } from '../../store/home-link.ts';
 
 /**
  * The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. Runs that are `missing` count as
@@ -119,7 +120,7 @@ export async function writePage(record: RunRecord, directory: string): Promise<s
   const page = join(directory, 'report.html');
   // Recognise lab's own reports by their footer, so that a user's file of the same name is not overwritten.
   const isLabReport = (text: string): boolean => text.includes(', record schema ');
-  await replaceOwnFile(page, renderHtml(record), isLabReport, { flush: false });
+  await replaceOwnFile(page, withHomeLink(renderHtml(record), directory), isLabReport, { flush: false });
   return page;
 }
 

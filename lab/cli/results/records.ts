@@ -18,6 +18,7 @@ import { judgeRun } from '../../run/record/judge-run.ts';
 import { scenarios } from '../registry/scenarios.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
 import { measurementChecks } from '../../checks/parts/measurement-checks.ts';
+import { homePage } from '../../store/home-link.ts';
 
 /** Names of the runs in a results folder: the unreadable ones, then the others from oldest to newest. */
 export async function runsIn(results: string): Promise<string[]> {
@@ -111,8 +112,9 @@ export async function readRuns(
 export function isNonRunEntry(path: string): boolean {
   const name = basename(path);
   return (
-    ['index.jsonl', 'index.lock', 'baseline.json', 'nights', latestLink, 'runs.html'].includes(name) ||
-    /^(?:hunt|sweep|tune)-\d|^series-\w+\.html$/.test(name)
+    ['index.jsonl', 'index.lock', 'baseline.json', 'nights', latestLink, 'runs.html', homePage].includes(
+      name,
+    ) || /^(?:hunt|sweep|tune)-\d|^series-\w+\.html$/.test(name)
   );
 }
 

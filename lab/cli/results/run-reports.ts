@@ -11,6 +11,7 @@ import type { RunRecord } from '../../results/record.ts';
 import { renderSweep, renderSweepHtml } from '../../../reports/sweep/document.ts';
 import { sweepOf } from '../../../reports/sweep/sweep.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
+import { withHomeLink, homeOf } from '../../store/home-link.ts';
 
 /** File name of the HTML overview of several runs, in the results folder. */
 const runsPage = 'runs.html';
@@ -39,6 +40,7 @@ export async function writeReports(
   missing: number,
 ): Promise<void> {
   if (runs.length + missing === 0) return;
+  const results = resolve(context.cwd, options.out);
   const write = async (folder: string, formats: typeof allFormats): Promise<boolean> => {
     const listed = runs.map(({ record, directory }) => ({
       record,
@@ -49,14 +51,15 @@ export async function writeReports(
     for (const { file, render } of formats)
       try {
         await makeFolder(folder);
-        await replaceOwnFile(join(folder, file), render(listed, missing), isLabReport);
+        const text = render(listed, missing);
+        const linked = folder === results ? withHomeLink(text, folder, homeOf(folder)) : text;
+        await replaceOwnFile(join(folder, file), linked, isLabReport);
       } catch (error) {
         printNote(context, `note: ${file} could not be written to ${folder}: ${messageOf(error)}`);
         isComplete = false;
       }
     return isComplete;
   };
-  const results = resolve(context.cwd, options.out);
   const hasPage = runs.length > 1 && (await write(results, allFormats.slice(0, 1)));
   if (options.reports !== undefined) await write(resolve(context.cwd, options.reports), allFormats);
   if (hasPage && options.json !== true)
@@ -72,7 +75,7 @@ export async function writeSweepReports(
 ): Promise<void> {
   try {
     const sweep = sweepOf(records);
-    await replaceFile(join(folder, 'sweep.html'), renderSweepHtml(sweep));
+    await replaceFile(join(folder, 'sweep.html'), withHomeLink(renderSweepHtml(sweep), folder));
     await replaceFile(join(folder, 'sweep.json'), `${JSON.stringify({ ...sweep, plannedRuns }, null, 2)}\n`);
   } catch (error) {
     printNote(context, `note: cannot write the report of the sweep: ${messageOf(error)}`);

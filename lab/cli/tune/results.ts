@@ -11,6 +11,7 @@ import { layoutOf, print, printColoured, printJson } from '../output.ts';
 import { displayPath } from '../results/print-run.ts';
 import { StoredTuning } from '../../store/migrations/older-tuning.ts';
 import { scriptsOf } from '../../own-cluster/change-plan/scripts.ts';
+import { withHomeLink } from '../../store/home-link.ts';
 
 const tuningFile = 'tuning.json';
 const patchFile = 'tune.patch';
@@ -60,7 +61,7 @@ export async function reportTuning(
   );
   const patch = diff === '' ? null : join(folder, patchFile);
   const page = join(folder, 'report.html');
-  await replaceFile(page, renderTuningHtml(tuning));
+  await replaceFile(page, withHomeLink(renderTuningHtml(tuning), folder));
   if (options.json === true) {
     printJson(context, { ...tuning, files: { patch, page, apply, undo } });
     return;

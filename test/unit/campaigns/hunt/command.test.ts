@@ -17,7 +17,8 @@ import {
 import { fakeTargets, fakeStage } from '../../../fakes/stage.ts';
 import { inFolder, runLab } from '../../cli/run-lab.ts';
 import { simulated } from './simulated-cluster.ts';
-import { isPath, ownExports } from '../../../../lab/cli/load/own-file.ts';
+import { ownExports } from '../../../../lab/cli/load/own-file.ts';
+import { isPath } from '../../../../lab/cli/load/is-path.ts';
 import { scenarios } from '../../../../lab/cli/registry/scenarios.ts';
 
 const steps: Step[] = [

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { UsageError } from '../../../../lab/util/errors.ts';
-import { durationMs, durationSeconds } from '../../../../lab/util/time/duration.ts';
+import { durationMs, durationSeconds, campaignLimits } from '../../../../lab/util/time/duration.ts';
 
 describe('a duration', () => {
   const examples = {
@@ -17,9 +17,25 @@ describe('a duration', () => {
       expect(durationMs(text)).to.equal(ms);
     });
 
-  it('in an option must be in days, hours or minutes, and above zero', () => {
-    expect(durationSeconds('1h30m', '--budget')).to.equal(5400);
-    for (const text of ['90', '30s', '1.5h', '30m1h', '0m', ''])
-      expect(() => durationSeconds(text, '--budget'), text).to.throw(UsageError, 'is not a valid duration');
+  const typed = {
+    '15': 15,
+    '15s': 15,
+    '0.5': 0.5,
+    '500ms': 0.5,
+    '1m': 60,
+    '2 min': 120,
+    '1.5H': 5400,
+    '1h 30m': 5400,
+  };
+  for (const [text, seconds] of Object.entries(typed))
+    it(`in an option may be written as '${text}'`, () => {
+      expect(durationSeconds(text, '--for')).to.equal(seconds);
+    });
+
+  it('in an option is refused if it could be misread', () => {
+    for (const text of ['', '-1', '1,5', '1e3', '1h30', '2 months', '1.2.3s', 'Infinity'])
+      expect(() => durationSeconds(text, '--for'), text).to.throw(UsageError, 'is not a valid duration');
+    expect(() => durationSeconds('0m', '--for')).to.throw('--for must be more than 0 and at most 24 h');
+    expect(() => durationSeconds('4', '--budget', campaignLimits)).to.throw('--budget must be at least 60 s');
   });
 });

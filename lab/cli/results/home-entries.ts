@@ -1,0 +1,126 @@
+// Reads what the front page of a results folder lists. It opens no record, so it stays quick with thousands of runs.
+import { existsSync } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { readHunt } from '../../campaigns/hunt/hunt-folder.ts';
+import { verdictBadge } from '../../../reports/document/text.ts';
+import type { HomeEntry } from '../../../reports/home/entry.ts';
+import { verdictWords } from '../../../reports/night/view.ts';
+import { huntVerdict } from '../../results/hunts/hunt.ts';
+import { Verdict } from '../../results/record.ts';
+import type { RunSummary } from '../../results/run-summary.ts';
+import type { Settings } from '../../stack.ts';
+import { campaignFolder } from '../../store/home-link.ts';
+import { readJudgement } from '../../store/judgement-file.ts';
+import { readNights } from '../../store/night-files.ts';
+import { openStore } from '../../store/open-store.ts';
+import { readJson } from '../../util/input/strict-schema.ts';
+import { counted } from '../../util/text/counted.ts';
+import { stacks } from '../registry/stacks.ts';
+import { longestStallOf } from './longest-stall.ts';
+
+/** Returns the entries of a results folder, the newest first. */
+export async function readHomeEntries(home: string): Promise<HomeEntry[]> {
+  const others = await Promise.all((await readdir(home)).map((name) => otherEntry(home, name)));
+  const all = [
+    ...(await runEntries(home)),
+    ...(await nightEntries(home)),
+    ...others.flatMap((each) => each ?? []),
+  ];
+  return all
+    .map((entry) => (existsSync(join(home, entry.page ?? '')) ? entry : { ...entry, page: undefined }))
+    .sort((a, b) => b.date.localeCompare(a.date));
+}
+
+async function runEntries(home: string): Promise<HomeEntry[]> {
+  const { runs, unreadable } = await openStore(home).read();
+  const byStack = Map.groupBy(runs, ({ stack }) => stack);
+  const readable = [...byStack.values()].flatMap((same) => {
+    const usual = usualSettings(same[0]);
+    return same.map((run) => runEntry(run, usual));
+  });
+  const damaged = unreadable.map(({ run, problem }): HomeEntry => ({
+    kind: 'run',
+    title: run,
+    page: `${run}/report.html`,
+    date: dateIn(run),
+    verdict: verdictBadge('unknown', 'unreadable'),
+    details: [problem],
+  }));
+  return [...readable, ...damaged];
+}
+
+/** The defaults of a built-in stack. Those of any other are not stored, so its first run stands for them. */
+function usualSettings(first: RunSummary): Settings {
+  const stack = stacks.find(({ name }) => name === first.stack);
+  if (stack === undefined) return first.settings;
+  return {
+    ...first.settings,
+    ...Object.fromEntries(stack.settings.map(({ name, defaults }) => [name, defaults.current])),
+  };
+}
+
+function runEntry(run: RunSummary, usual: Settings): HomeEntry {
+  const changed = Object.entries(run.settings).filter(([name, value]) => value !== usual[name]);
+  return {
+    kind: 'run',
+    title: `${run.scenario} on ${run.stack}`,
+    page: `${run.id}/report.html`,
+    date: run.startedAt,
+    verdict: verdictBadge(run.broken === null ? run.verdict : 'unknown'),
+    stall: longestStallOf(run),
+    details: [
+      ...changed.map(([name, value]) => `${name}=${String(value)}`),
+      ...(run.night === null ? [] : [run.night]),
+    ],
+  };
+}
+
+async function nightEntries(home: string): Promise<HomeEntry[]> {
+  const { nights } = await readNights(home);
+  return await Promise.all(
+    nights.map(async ({ id, startedAt, cells }): Promise<HomeEntry> => {
+      const { verdict } = (await readJudgement(home, id)) ?? {};
+      return {
+        kind: 'night',
+        title: id,
+        page: `nights/${id}/night.html`,
+        date: startedAt,
+        verdict: verdict && verdictWords[verdict],
+        details: [counted(cells.length, 'cell')],
+      };
+    }),
+  );
+}
+
+const SweepAxes = z.object({ axes: z.array(z.object({ name: z.string() })) });
+
+/** Returns the sweep, hunt, tuning or series of this name. */
+async function otherEntry(home: string, name: string): Promise<HomeEntry | undefined> {
+  const path = join(home, name);
+  const series = /^series-(\w+)\.html$/.exec(name)?.[1];
+  if (series !== undefined) {
+    const date = (await stat(path)).mtime.toISOString();
+    return { kind: 'series', title: `drills ${series}`, page: name, date, details: [] };
+  }
+  const [, kind, , title = ''] = campaignFolder.exec(name) ?? [];
+  const common = { title, page: `${name}/report.html`, date: dateIn(name), details: [] };
+  if (kind === 'sweep') {
+    const { axes = [] } = (await readJson(join(path, 'sweep.json'), SweepAxes)) ?? {};
+    return { ...common, kind, page: `${name}/sweep.html`, details: axes.map((axis) => axis.name) };
+  }
+  if (kind === 'hunt') {
+    const hunt = await readHunt(path).catch(() => undefined);
+    return { ...common, kind, verdict: hunt && verdictBadge(huntVerdict(hunt)), details: hunt?.set ?? [] };
+  }
+  if (kind !== 'tune') return undefined;
+  const tuning = await readJson(join(path, 'tuning.json'), z.object({ verdict: Verdict }));
+  return { ...common, kind: 'tuning', verdict: tuning && verdictBadge(tuning.verdict) };
+}
+
+/** Returns the time in the name of a folder, in ISO 8601; empty if it has none. */
+function dateIn(name: string): string {
+  const [time = ''] = /\d{8}T\d{6}Z/.exec(name) ?? [];
+  return time.replace(/(....)(..)(..)T(..)(..)/, '$1-$2-$3T$4:$5:');
+}
