@@ -21,6 +21,7 @@ export function sarifOf(all: readonly AuditFinding[], locate: Locate): unknown {
   const rules = [...new Set(findings.map(({ id }) => id))].map((id) => ({
     id,
     shortDescription: { text: catalogue[id].finds },
+    fullDescription: { text: catalogue[id].reason },
     help: { text: `lab explain ${id}` },
   }));
   const results = findings.map((each) => {

@@ -1,11 +1,9 @@
-import { catalogue, type FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import { isGap, severities, type AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import { counted } from '../../lab/util/text/counted.ts';
 import type { Row } from '../../lab/own-cluster/audit/summary.ts';
 import { facts, group, indented, line, list, paragraph, section } from '../document/blocks.ts';
 import type { Content } from '../document/model.ts';
-import { terminalLines, terminalText } from '../document/terminal.ts';
-import { unwrapped } from '../document/text.ts';
+import { terminalLines } from '../document/terminal.ts';
 import { isOpen } from './for-ci.ts';
 
 export interface AuditReport {
@@ -96,18 +94,4 @@ function tallyOf(problems: readonly AuditFinding[], gaps: readonly AuditFinding[
     .join(', ');
   if (gaps.length === 0) return counts;
   return `Incomplete: ${counted(gaps.length, 'part')} could not be checked. In the rest: ${counts}`;
-}
-
-/** What `lab explain <id>` prints. */
-export function ruleText(id: FindingId, width: number): string {
-  const { finds, scenario, source } = catalogue[id];
-  const details = facts([
-    ['source:', source],
-    ['see it:', scenario && unwrapped(`lab scenario ${scenario} --stack ./my-cluster`)],
-    ['accept:', unwrapped(`in lab.yaml, accept: [{ id: ${id}, reason: ... }]`)],
-  ]);
-  return terminalText(group([paragraph(finds, { lead: `${id}: ` }), indented(details)]), {
-    colour: false,
-    width,
-  });
 }

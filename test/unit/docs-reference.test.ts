@@ -1,5 +1,4 @@
 import { expect } from 'chai';
-import { catalogue } from '../../lab/own-cluster/audit/catalogue.ts';
 import { labJsonSchema } from '../../lab/cli/labs/config.ts';
 import { createProgram } from '../../lab/cli/program.ts';
 import { scenarios } from '../../lab/cli/registry/scenarios.ts';
@@ -71,16 +70,7 @@ async function reference(cwd: string): Promise<string[]> {
       ])
       .join('\n'),
     '## Findings',
-    'What `lab audit` reports. The scenario shows the consequence in a twin.',
-    table(
-      ['id', 'what was found', 'scenario', 'source'],
-      ...Object.entries(catalogue).map(([id, { finds, scenario = '', source = '' }]) => [
-        `\`${id}\``,
-        escaped(finds),
-        scenario,
-        escaped(source),
-      ]),
-    ),
+    '[Findings](findings.md) explains everything that `lab audit` reports.',
     '## Phases',
     'The parts of a stall, and of a wait for a lock. Records have the name, reports the label.',
     table(
@@ -90,12 +80,13 @@ async function reference(cwd: string): Promise<string[]> {
     '## lab.yaml',
     keyLines(labJsonSchema() as Key).join('\n'),
     '## Settings',
-    'Each has its default here. Change it with `--set`, or in [`lab.yaml`](command-line.md#settings).',
+    'Each has its default here. Change it with `--set`, or in [`lab.yaml`](command-line.md#settings). "The article" is the ' +
+      'how-to article that [the stack](stacks.md) follows.',
   );
   for (const { name } of JSON.parse(await printed('list', 'stacks', '--json')) as { name: string }[]) {
     const settings = JSON.parse(await printed('list', 'settings', '--stack', name, '--json')) as Setting[];
     const own = settings.filter((each) => applicationSettings.every((common) => common.name !== each.name));
-    parts.push(`### ${name}`, own.map(settingLine).join('\n'));
+    parts.push(`### ${name}`, `See [its description](stacks.md#${name}).`, own.map(settingLine).join('\n'));
   }
   return [
     ...parts,

@@ -8,7 +8,7 @@ import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { outOption } from '../options.ts';
 import { print, printColoured, printJson, layoutOf } from '../output.ts';
 import { readRunOrLatest, judgedAgain } from '../results/records.ts';
-import { ruleText } from '../../../reports/audit/text.ts';
+import { findingEntryText } from '../../../reports/audit/finding-entry.ts';
 import { catalogue, isFindingId } from '../../own-cluster/audit/catalogue.ts';
 import { explanationAsJson } from '../../../reports/run/explain/json.ts';
 
@@ -34,7 +34,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const options = command.optsWithGlobals();
       if (asked !== undefined && isFindingId(asked)) {
         if (options.json === true) printJson(context, { id: asked, ...catalogue[asked] });
-        else print(context, ruleText(asked, context.stdout.columns ?? 100));
+        else print(context, findingEntryText(asked, context.stdout.columns ?? 100));
         return;
       }
       const record = await readRunOrLatest(context, options.out, asked);
