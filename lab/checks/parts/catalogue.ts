@@ -34,7 +34,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   'stall-within-budget': {
     question: 'Did the clients continue in time?',
     failsIf:
-      "a window's longest stall exceeds its [budget](measurement.md#the-limit) or outlasts the window, " +
+      "a window's longest stall exceeds its [limit](measurement.md#the-limit) or outlasts the window, " +
       'or a stall outside the windows exceeds 5 s (or `--max-stall`, if that is lower)',
     unknownIf: 'the run has no window, or a client had no acknowledged write',
     note: 'With `--max-stall`, it also judges TypeScript scenarios that do not list it.',
@@ -162,7 +162,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
       'and a server with current data and no fault is a running member of the cluster, or was taken down by the cluster itself',
     unknownIf: "not all steps were taken, or the servers' states were not recorded",
     judges: yamlSteps,
-    note: 'The cluster "owes" its clients the service whenever a server could serve them safely. `expect: outage` makes this check pass.',
+    note: 'In short, it fails if a healthy server with current data could have taken over and did not. `expect: outage` makes this check pass.',
   },
   'stall-when-owed': {
     question: 'Did the clients continue in time once a server could serve them?',
