@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Provider } from '../../provider.ts';
-import { isRunOf, type Night, type NightCell } from '../../results/nights/night.ts';
+import { failedCells, isRunOf, type Night, type NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { ensureEditionRuns } from '../../stack/editions.ts';
 import { resolveSettings } from '../../stack/settings.ts';
@@ -114,22 +114,6 @@ export async function planRerunOfFailed(
   const plan = await planNight(host, resolveCells(host, cells), provider, runs);
   const night = nightOf(plan, provider, { ...last, shard: null });
   return { of: last.id, prepared: { night, plan, provider, without: [] } };
-}
-
-/**
- * Returns the cells in which a measured run did not pass or has no record, or no run could be measured. Cells
- * that never ran do not count.
- */
-export function failedCells(
-  { cells, attempts }: Pick<Night, 'cells' | 'attempts'>,
-  runs: readonly Pick<RunSummary, 'id' | 'verdict'>[],
-): NightCell[] {
-  const passed = new Set(runs.filter(({ verdict }) => verdict === 'pass').map(({ id }) => id));
-  return cells.filter(({ key }) => {
-    const cellAttempts = attempts.filter(({ cell }) => cell === key);
-    const measured = cellAttempts.filter(({ outcome }) => outcome === 'measured');
-    return cellAttempts.length > 0 && (measured.length === 0 || measured.some(({ run }) => !passed.has(run)));
-  });
 }
 
 /**

@@ -2,7 +2,6 @@ import { resolve } from 'node:path';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import type { NightHost } from '../../campaigns/nightly/plan-night.ts';
 import {
-  failedCells,
   newNight,
   planRerunOfFailed,
   resumedNight,
@@ -10,7 +9,7 @@ import {
 } from '../../campaigns/nightly/prepare-night.ts';
 import { runPrepared } from '../../campaigns/nightly/run-prepared.ts';
 import { isVirtual } from '../../results/host-class.ts';
-import type { Night } from '../../results/nights/night.ts';
+import { failedCells, type Night } from '../../results/nights/night.ts';
 import { labsHome } from '../../run/cluster/lab-folder.ts';
 import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';

@@ -116,6 +116,22 @@ export function measuredRuns(night: Night, key: string, byId: ReadonlyMap<string
     .flatMap(({ run }) => byId.get(run) ?? []);
 }
 
+/**
+ * Returns the cells in which a measured run did not pass or has no record, or no run could be measured. Cells
+ * that never ran do not count.
+ */
+export function failedCells(
+  { cells, attempts }: Pick<Night, 'cells' | 'attempts'>,
+  runs: readonly Pick<RunSummary, 'id' | 'verdict'>[],
+): NightCell[] {
+  const passed = new Set(runs.filter(({ verdict }) => verdict === 'pass').map(({ id }) => id));
+  return cells.filter(({ key }) => {
+    const cellAttempts = attempts.filter(({ cell }) => cell === key);
+    const measured = cellAttempts.filter(({ outcome }) => outcome === 'measured');
+    return cellAttempts.length > 0 && (measured.length === 0 || measured.some(({ run }) => !passed.has(run)));
+  });
+}
+
 export function sameSettings(a: RunSummary['settings'], b: RunSummary['settings']): boolean {
   const names = Object.keys(a);
   return (

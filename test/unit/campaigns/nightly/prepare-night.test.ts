@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import {
   ensureSameHost,
-  failedCells,
   nightToResume,
   seedOfNight,
 } from '../../../../lab/campaigns/nightly/prepare-night.ts';
+import { failedCells } from '../../../../lab/results/nights/night.ts';
 import { HostError, UsageError } from '../../../../lab/util/errors.ts';
 import { exampleCell, exampleNight } from '../../../fixtures/night-plans.ts';
 
