@@ -2,6 +2,7 @@
  * A report as plain data. text.ts, blocks.ts and table.ts build it, and terminal.ts, markdown.ts and page.ts
  * render it. Its strings are never markup: the renderers escape all of them.
  */
+import type { Period } from '../../lab/results/events/timeline.ts';
 import type { Html } from '../shared/html.ts';
 
 export type Format = 'terminal' | 'markdown' | 'page';
@@ -51,6 +52,8 @@ export interface Span extends Styled {
   tooltip?: string;
   /** An anchor, or a URL relative to the page. The other formats show only the text. */
   url?: string;
+  /** The time in a run that the text stands for. The page of a run lets its reader choose it. */
+  period?: Period;
   /** A terminal does not wrap the paragraph or cell that has this span, or ends it after so many lines. */
   maxLines?: 'unwrapped' | number;
 }
@@ -186,6 +189,8 @@ export interface Timeline {
   kind: 'timeline';
   label: string;
   rows: readonly TimelineRow[];
+  /** The time in the run from which the seconds of the rows count. */
+  startMs?: number;
   /** A terminal shortens each quote to one line. */
   cutsQuotes?: boolean;
   /** A terminal shows no more lines than this, one of which is the notice. */

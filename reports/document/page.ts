@@ -12,8 +12,8 @@ interface PageOptions {
   /** Rules in addition to those of all pages. */
   style?: string;
   script?: string;
-  /** A link that a keyboard reaches first. */
-  skipTo?: { id: string; text: string };
+  /** Adds links to the sections, which stay in view. */
+  hasContents?: boolean;
 }
 
 /**
@@ -22,12 +22,13 @@ interface PageOptions {
  * running.
  */
 export function pageText(content: Content, options: PageOptions): string {
-  const { title, footer, style: ownStyle = '', script, skipTo } = options;
+  const { title, footer, style: ownStyle = '', script, hasContents = false } = options;
   const scripts = script === undefined ? '' : "script-src 'unsafe-inline'; img-src data:; ";
   const policy = `default-src 'none'; style-src 'unsafe-inline'; ${scripts}base-uri 'none'; form-action 'none'`;
-  const { head, main } = Object.groupBy(blocksOf(content, 'page'), ({ kind }) =>
+  const { head, main = [] } = Object.groupBy(blocksOf(content, 'page'), ({ kind }) =>
     kind === 'head' ? 'head' : 'main',
   );
+  const shown = rendered(main, 2);
   return htmlText(h`<!doctype html>
 <html lang="en">
 <head>
@@ -39,9 +40,8 @@ export function pageText(content: Content, options: PageOptions): string {
 <style>${raw(style + ownStyle)}</style>
 </head>
 <body>
-${skipTo && h`<a class="skip" href="#${skipTo.id}">${skipTo.text}</a>`}
-${blocksHtml(head, 2)}<main>
-${blocksHtml(main, 2)}</main>
+${blocksHtml(head, 2)}${hasContents && contentsHtml(shown.map(({ block }) => block))}<main>
+${shown.map(({ markup }) => markup)}</main>
 ${footer && h`<footer class="note"><p>${footer}</p></footer>`}
 ${script && h`<script>${raw(script)}</script>`}
 </body>
@@ -49,10 +49,26 @@ ${script && h`<script>${raw(script)}</script>`}
 `);
 }
 
-/** @param level the level of a heading here */
+/**
+ * Returns the blocks that are not blank, with their markup.
+ * @param level the level of a heading here
+ */
+function rendered(content: Content, level: number): { block: Block; markup: Html }[] {
+  return blocksOf(content, 'page').flatMap((block) => {
+    const markup = blockHtml(block, level);
+    return isBlank(markup) ? [] : { block, markup: h`${markup}\n` };
+  });
+}
+
 function blocksHtml(content: Content, level: number): Html {
-  const blocks = blocksOf(content, 'page').map((block) => blockHtml(block, level));
-  return h`${blocks.filter((block) => !isBlank(block)).map((block) => h`${block}\n`)}`;
+  return h`${rendered(content, level).map(({ markup }) => markup)}`;
+}
+
+function contentsHtml(blocks: readonly Block[]): Html {
+  const links = blocks
+    .filter((block) => block.kind === 'section')
+    .map(({ id, title }) => id !== undefined && h`<li><a href="#${id}">${textHtml(title)}</a></li>`);
+  return h`<nav class="contents" aria-label="Contents"><ul><li><a href="#top">Top</a></li>${links}</ul></nav>\n`;
 }
 
 function blockHtml(block: Block, level: number): Html {
@@ -85,7 +101,7 @@ function blockHtml(block: Block, level: number): Html {
 }
 
 function headHtml({ verdict, subject, headline, content }: Head): Html {
-  return h`<header class="top">
+  return h`<header class="top" id="top">
 <p class="what">${textHtml([verdict, ' ', subject])}</p>
 <h1>${textHtml(headline)}</h1>
 ${blocksHtml(content, 2)}</header>`;

@@ -1,5 +1,5 @@
 import type { Column, Format, Row, Table, Text, Timeline } from './model.ts';
-import { code, joined } from './text.ts';
+import { at, code, joined } from './text.ts';
 
 type TableOptions = Omit<Table, 'kind' | 'label' | 'columns' | 'rows'>;
 
@@ -57,10 +57,12 @@ export const timelineSeconds = (seconds: number): string =>
   `${(Math.abs(seconds) < 0.05 ? 0 : seconds).toFixed(1)} s`;
 
 /** Only a terminal has a layout of its own for a timeline. */
-export function timelineAsTable({ label, rows }: Timeline): Table {
+export function timelineAsTable({ label, rows, startMs }: Timeline): Table {
+  const timeOf = (seconds: number): Text =>
+    startMs === undefined ? timelineSeconds(seconds) : at(startMs + seconds * 1000, timelineSeconds(seconds));
   const settingsIn = (note: string): Text[] => note.split(' ').map((word) => code(word, 'keep'));
   return tableOf(label, rows, [
-    [numeric('Time'), ({ seconds }) => timelineSeconds(seconds)],
+    [numeric('Time'), ({ seconds }) => timeOf(seconds)],
     [
       'Event',
       ({ event, quotes = [] }) => joined([event, ...quotes.map((each) => code(each, 'note below'))], ' '),

@@ -1,3 +1,4 @@
+import type { Period } from '../../lab/results/events/timeline.ts';
 import type { Verdict } from '../../lab/results/record.ts';
 import { capitalised } from '../shared/figures.ts';
 import { except, only } from './formats.ts';
@@ -22,7 +23,10 @@ export const unwrapped = (text: Text): Span => ({ kind: 'span', text, maxLines: 
 export const cutAfter = (maxLines: number, text: Text): Span => ({ kind: 'span', text, maxLines });
 
 /** A command or a path that users copy, and which must therefore stay on one line. */
-export const copyable = (text: string): Span => unwrapped(code(text));
+export const copyable = (text: string): Span => unwrapped(code(text, 'command'));
+
+export const during = (period: Period, text: Text): Span => ({ kind: 'span', text, period, look: 'moment' });
+export const at = (atMs: number, text: Text): Span => during({ startMs: atMs, endMs: atMs }, text);
 
 export const link = (url: string, text: Text, look?: string): Span => ({ kind: 'span', url, text, look });
 

@@ -4,7 +4,8 @@ const reflowed = '.legend,.changes,.stacked,.events,.cells';
 /**
  * The page's style sheet. Colours are variables; the dark theme applies only to screens, so print is always
  * light. Phase colours are Paul Tol's "light" scheme (personal.sron.nl/~pault), which suits dark text and is
- * safe for the colour-blind. Every phase also shows its number.
+ * safe for the colour-blind. Every phase also shows its number. The text of a bar is never cut: what does not
+ * fit wraps to a second line, which is out of sight.
  */
 export const style = `
 :root{color-scheme:light;--page:#fbfbfa;--card:#fff;--ink:#1b1f24;--soft:#5a636e;--line:#dfe2e6;--strong:#868f99;
@@ -25,6 +26,16 @@ section{margin-top:2.5rem}
 section.latency{margin-top:1.5rem}
 .keep,.note .keep{white-space:nowrap}
 main>section:first-child{margin-top:1.75rem}
+.whole{display:inline-block;max-width:100%}
+code.command{-webkit-user-select:all;user-select:all;padding:.15rem .3rem;border-radius:.25rem;background:var(--card);box-shadow:0 0 0 1px var(--line);display:inline-block;max-width:100%}
+.commands{margin:1rem 0 0}
+.commands div{display:grid;grid-template-columns:19rem minmax(0,1fr);gap:.2rem 1rem;align-items:baseline;margin:.6rem 0}
+.commands dd{grid-column:2;margin:0}
+html:has(.contents){scroll-padding-top:5rem}
+.contents{position:sticky;top:0;z-index:3;margin:1rem -.5rem 0;padding:.2rem 0;background:var(--page);border-bottom:1px solid var(--line);font-size:.8125rem}
+.contents ul{display:flex;flex-wrap:wrap}
+.contents a{display:block;padding:.25rem .5rem;white-space:nowrap;text-decoration:none;outline-offset:-2px}
+.contents a:hover{text-decoration:underline}
 p{margin:.4rem 0}
 code{font:.9em/1.4 ui-monospace,"SF Mono",Menlo,Consolas,"DejaVu Sans Mono",monospace;overflow-wrap:anywhere}
 ul{margin:0;padding:0;list-style:none}
@@ -76,13 +87,12 @@ article h3 .name::after{content:" ·";color:var(--soft)}
 article h3 .name{display:inline-block}
 .summary b{font-size:1.25rem;font-weight:600}
 .bar{display:flex;gap:2px;height:2.75rem;margin-top:.75rem}
-.part{min-width:3px;flex-basis:0;overflow:hidden;container-type:inline-size;display:flex;align-items:center;border-radius:2px;color:#14171b;
+.part{min-width:3px;flex-basis:0;overflow:hidden;display:flex;flex-wrap:wrap;align-content:start;align-items:center;border-radius:2px;color:#14171b;
 box-shadow:inset 0 0 0 1px rgba(0,0,0,.28);-webkit-print-color-adjust:exact;print-color-adjust:exact}
-.part b,.part i{display:none;font-size:.8125rem;font-style:normal;white-space:nowrap}
-.part b{padding-left:.35rem}
-.part i{padding-left:.35rem;overflow:hidden;text-overflow:ellipsis;padding-right:.25rem}
-@container (min-width:1.1rem){.part b{display:block}}
-@container (min-width:4.75rem){.part i{display:block}}
+.part::before,.span::before{content:"";height:100%;width:1px}
+.part b,.part i{font-size:.8125rem;font-style:normal;white-space:nowrap}
+.part b{padding:0 .1rem 0 .3rem}
+.part i{padding:0 .25rem 0 .35rem}
 .p1{background:#77aadd}.p2{background:#eedd88}.p3{background:#ee8866}.p4{background:#44bb99}
 .p5{background:#ffaabb}.p6{background:#bbcc33}.p7{background:#99ddff}.p8{background:#c9b7e8}
 .unseen{background:repeating-linear-gradient(135deg,var(--hatch) 0 2px,var(--card) 2px 7px)}
@@ -117,6 +127,7 @@ thead th{color:var(--soft);font-size:.8125rem;white-space:nowrap}
 td:last-child,th:last-child{padding-right:0}
 .total>th,.total>td{font-weight:650;border-bottom:0}
 .legend{margin-top:.25rem}
+.legend .governed{min-width:11rem}
 .legend tbody th{white-space:nowrap}
 .key{display:inline-block;width:1.35rem;height:1.35rem;line-height:1.35rem;margin-right:.55rem;border-radius:.25rem;text-align:center;font-size:.75rem;font-weight:600;color:#14171b;
 box-shadow:inset 0 0 0 1px rgba(0,0,0,.28);-webkit-print-color-adjust:exact;print-color-adjust:exact}
@@ -129,7 +140,7 @@ figcaption ul{margin-top:.4rem}
 .label{position:relative;font-size:.8125rem;color:var(--soft);padding-right:.75rem}
 .label b{color:var(--ink);font-size:.9375rem}
 .level{position:absolute;right:.6rem;transform:translateY(-50%);font-size:.75rem;white-space:nowrap}
-.panel{margin:1.1rem 0 .8rem}
+.panel{margin:1.4rem 0 .6rem}
 .latency .plot{height:6.5rem}
 .latency figcaption{margin:.2rem 0 0 var(--gutter);max-width:none}
 .plot{position:relative;height:13rem;border-left:1px solid var(--strong);border-bottom:1px solid var(--strong)}
@@ -140,20 +151,23 @@ svg path{fill:none;vector-effect:non-scaling-stroke}
 .dots{stroke:var(--dot);stroke-width:3;stroke-linecap:round;stroke-opacity:.75}
 .errors{stroke:var(--fail);stroke-width:6;stroke-linecap:square}
 rect.fault{fill:var(--fault)}rect.stall{fill:var(--stall)}
-.caption{position:absolute;top:.2rem;padding:0 .35rem;font-size:.75rem;font-weight:600;white-space:nowrap;color:var(--fail)}
+.caption{position:absolute;bottom:100%;font-size:.75rem;font-weight:600;white-space:nowrap;color:var(--fail)}
 .lane{margin-top:3px}
 .lane .label{line-height:1.375rem}
 .track{position:relative;height:1.375rem}
 .span{position:absolute;top:0;bottom:0;overflow:hidden;border-radius:.2rem;font-size:.75rem;line-height:1.375rem;white-space:nowrap;min-width:2px;-webkit-print-color-adjust:exact;print-color-adjust:exact}
-.span i{display:block;font-style:normal;padding:0 .4rem;overflow:hidden;text-overflow:ellipsis}
-.span{container-type:inline-size}
-@container (max-width:2.4rem){.span i{display:none}}
+.span{display:flex;flex-wrap:wrap;align-content:start}
+.span i{font-style:normal;white-space:pre}
+.span i:first-child{padding-left:.3rem}
+.colours{display:flex;flex-wrap:wrap;gap:.1rem 1rem;margin:.3rem 0 0 var(--gutter);font-size:.75rem;color:var(--soft)}
+.colours .span{position:static;display:inline-flex;width:1.1rem;height:.75rem;margin-right:.35rem;vertical-align:-.1rem}
 .span.fault{background:var(--fail-tint);color:var(--fail);box-shadow:inset 3px 0 0 var(--fail)}
 .span.window{border:1px dashed var(--strong);line-height:1.25rem}
 .span.failing{background:var(--fail);color:var(--card)}
 .span.active{background:var(--pass-tint);color:var(--pass);box-shadow:inset 0 0 0 1px var(--pass)}
 .span.degraded{background:var(--unknown-tint);color:var(--unknown);box-shadow:inset 0 0 0 1px var(--unknown)}
 .span.off{color:var(--soft);border:1px dashed var(--strong);line-height:1.25rem}
+.span.changing{background:color-mix(in srgb,var(--accent) 22%,var(--card));box-shadow:inset 0 0 0 1px var(--accent)}
 .span.held{background:var(--line);box-shadow:inset 0 0 0 1px var(--strong)}
 .axis .track{height:1.25rem}
 .axis{margin-top:.35rem}
@@ -161,8 +175,6 @@ rect.fault{fill:var(--fault)}rect.stall{fill:var(--stall)}
 .tick:first-child:not(.middle){transform:none}
 .tick.end{transform:translateX(-100%)}
 td ul{min-width:15rem}
-.cursor{position:absolute;top:0;bottom:1.5rem;border-left:1px solid var(--ink);pointer-events:none}
-.readout{color:var(--soft);display:block;min-height:1.5em;margin:.4rem 0 0 var(--gutter);font-size:.875rem}
 .filter{display:flex;flex-wrap:wrap;gap:.5rem 1.1rem;align-items:center;margin-bottom:.75rem;font-size:.875rem}
 [hidden]{display:none}
 .filter select,.filter input[type=search]{font:inherit;color:inherit;background:var(--card);border:1px solid var(--strong);border-radius:.35rem;padding:.25rem .5rem;margin-left:.3rem;max-width:12rem}
@@ -191,7 +203,12 @@ article{padding:.9rem 1rem 1rem}
 .figures{grid-template-columns:repeat(2,1fr)}
 .figures>div:last-child:nth-child(odd){grid-column:span 2}
 .budget{grid-template-columns:1fr;gap:.4rem}
-.facts div{display:block}
+.facts div,.commands div{display:block}
+.contents{margin-inline:-1rem}
+.contents ul{flex-wrap:nowrap;overflow-x:auto;padding:0 .5rem}
+.contents a{padding:.6rem .5rem}
+.colours{margin-left:0}
+.against li{display:block}
 :is(${reflowed}),:is(${reflowed}) tbody{display:block}
 :is(${reflowed}) thead{position:absolute;clip-path:inset(50%);height:1px;overflow:hidden}
 :is(${reflowed}) tr{display:grid;padding:.55rem 0;border-bottom:1px solid var(--line)}
@@ -209,13 +226,12 @@ article{padding:.9rem 1rem 1rem}
 .stacked td:last-child{grid-column:1/-1}
 .plot{height:10rem}
 .level{font-size:.6875rem;right:.35rem}
-.panel .label b{position:absolute;left:calc(100% + .5rem);top:-1.4rem}
-.panel{margin-top:1.9rem}
+.panel .label b{position:absolute;left:calc(100% + .5rem);top:-2.4rem;white-space:nowrap}
+.panel{margin-top:2.7rem}
 .lane:not(.axis) .label{grid-column:1/-1;padding-left:var(--gutter);line-height:1.4}
 .lane:not(.axis) .label:empty{display:none}
 .lane .track{grid-column:2}
 .tick.odd{display:none}
-.readout{margin-left:0}
 th,td{padding-right:.9rem}
 .filter output{margin-left:0;flex-basis:100%}
 .filter{gap:.6rem}
@@ -239,7 +255,7 @@ th,td{padding-top:.2rem;padding-bottom:.2rem}
 .governed{min-width:14rem}
 footer{break-before:avoid}
 summary{padding:.4rem 0}
-.filter,.readout,.cursor{display:none}
+.filter,.contents{display:none}
 .scroll,.scroll:has(.events){overflow:visible;max-height:none;border:0}
 .events thead th{position:static}
 pre.output{white-space:pre-wrap}

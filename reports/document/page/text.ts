@@ -1,6 +1,8 @@
+import type { Period } from '../../../lab/results/events/timeline.ts';
 import { h, htmlText, raw, type Html } from '../../shared/html.ts';
 import { inlinesOf } from '../formats.ts';
 import type { Emphasis, Inline, List, Listing, Span, Text } from '../model.ts';
+import { withWholeOptions, withWholeWords } from './line-breaks.ts';
 
 type Attributes = Readonly<Record<string, string | false | undefined>>;
 
@@ -13,6 +15,16 @@ export function element(name: string, attributes: Attributes, content: Html | re
 /** The attributes of an element to which a link can lead. */
 export const anchor = (id: string | undefined): Attributes => ({ id, tabindex: id && '-1' });
 
+/** The attributes by which the script of a run's page knows the time that an element stands for. */
+export function periodAttributes(period: Period | undefined): Attributes {
+  if (period === undefined) return {};
+  const { startMs, endMs } = period;
+  return {
+    'data-start-ms': String(Math.round(startMs)),
+    'data-end-ms': endMs > startMs && String(Math.round(endMs)),
+  };
+}
+
 export const classes = (...names: (string | false | undefined)[]): string => names.filter(Boolean).join(' ');
 
 export const isBlank = (markup: Html): boolean => htmlText(markup) === '';
@@ -23,7 +35,7 @@ export function textHtml(text: Text, isCode = false): Html {
 }
 
 function inline(part: Inline, isCode: boolean): Html {
-  if (typeof part === 'string') return h`${isCode ? part : withNoBreakSpaces(part)}`;
+  if (typeof part === 'string') return withWholeOptions(isCode ? part : withNoBreakSpaces(part));
   switch (part.kind) {
     case 'span':
       return spanHtml(part, isCode);
@@ -59,8 +71,9 @@ const elements: Record<Emphasis, readonly [name: string, look?: string]> = {
   new: ['strong', 'new'],
 };
 
-function spanHtml({ text, emphasis, look, tooltip, url }: Span, isCode: boolean): Html {
-  const content = textHtml(text, isCode || emphasis === 'code');
+function spanHtml({ text, emphasis, look, tooltip, url, period }: Span, isCode: boolean): Html {
+  const isCommand = look === 'command' && typeof text === 'string';
+  const content = isCommand ? withWholeWords(text) : textHtml(text, isCode || emphasis === 'code');
   if (isBlank(content) || (emphasis ?? look ?? tooltip ?? url) === undefined) return content;
   const [name, ownLook] = emphasis === undefined ? [url === undefined ? 'span' : 'a'] : elements[emphasis];
   const attributes = {
@@ -68,6 +81,7 @@ function spanHtml({ text, emphasis, look, tooltip, url }: Span, isCode: boolean)
     href: url && withinFolders(url),
     title: tooltip,
     'aria-hidden': emphasis === 'sign' && 'true',
+    ...periodAttributes(period),
   };
   return element(name, attributes, content);
 }
@@ -80,7 +94,9 @@ export function listHtml({ items, marker, look }: List): Html {
 
 export function listingHtml({ of, lines }: Listing): Html {
   if (lines.length === 0) return h``;
-  const content = of === 'diff' ? lines.map(diffLine) : h`${lines.join('\n')}`;
+  if (of === 'diff') return element('pre', { class: of }, lines.map(diffLine));
+  const text = lines.join('\n');
+  const content = of === 'command' ? withWholeWords(text) : h`${text}`;
   return element('pre', { class: of, tabindex: of === 'output' && '0' }, content);
 }
 

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { folded, list, listing, paragraph, section } from '../../../../reports/document/blocks.ts';
 import { only } from '../../../../reports/document/formats.ts';
-import type { Content } from '../../../../reports/document/model.ts';
+import type { Content, Text } from '../../../../reports/document/model.ts';
 import { pageText } from '../../../../reports/document/page.ts';
 import { numeric, table } from '../../../../reports/document/table.ts';
-import { code, fileLink, link } from '../../../../reports/document/text.ts';
+import { code, copyable, fileLink, link } from '../../../../reports/document/text.ts';
 import { readPage } from '../run/page.ts';
 import { documentWith, hostile } from './example.ts';
 
@@ -19,7 +19,8 @@ describe('a document as a page', () => {
     const shapeOf = (text: string) =>
       readPage(pageWith(text)).tags.map(({ name, attributes }) => [name, ...Object.keys(attributes)].join());
     const oneWord = hostile.replaceAll(' ', '/');
-    expect(shapeOf(oneWord)).to.deep.equal(shapeOf('plain'));
+    // A command keeps a word with a hyphen on one line.
+    expect(shapeOf(oneWord)).to.deep.equal(shapeOf('plain-text'));
     expect(readPage(pageWith(hostile)).text)
       .to.contain('<img src=x onerror="a()">')
       .and.contain('a chart');
@@ -74,5 +75,23 @@ describe('a document as a page', () => {
   it('allows scripts only if it has one', () => {
     expect(pageText([], { title: '' })).not.to.contain('script');
     expect(pageText([], { title: '', script: 'a()' })).to.contain('script-src');
+  });
+});
+
+describe('a command on a page', () => {
+  const wholeIn = (text: Text): string[] =>
+    [...pageText(paragraph(text), { title: '' }).matchAll(/<span class="whole">([^<]*)/g)].map(
+      ([, part = '']) => part,
+    );
+
+  it('breaks neither within a name, nor between an option and its value', () => {
+    const command = copyable('lab scenario hard-halt --pcap --set a=<b>');
+    expect(wholeIn(command)).to.deep.equal(['hard-halt', '--pcap', '--set a=&lt;b&gt;']);
+  });
+
+  it('keeps only the options whole in a sentence', () => {
+    expect(wholeIn('A well-known fix -- or a--b: --stack pacemaker-nfs')).to.deep.equal([
+      '--stack pacemaker-nfs',
+    ]);
   });
 });
