@@ -7,6 +7,7 @@ import type { Layout } from '../document/terminal/text.ts';
 import { nightStyle } from './page/style.ts';
 import { aboutSection } from './sections/about.ts';
 import { cellSection, gapSection } from './sections/cells.ts';
+import { failureSection } from './sections/failures.ts';
 import { knownFailureSection, noticeSection, regressionSection } from './sections/findings.ts';
 import { keyFigures, nightHead } from './sections/head.ts';
 import { matrixSection } from './sections/matrix.ts';
@@ -14,8 +15,9 @@ import { nightView, verdictWords, type NightView } from './view.ts';
 
 const sections: readonly ((view: NightView) => Content)[] = [
   nightHead,
-  keyFigures,
+  failureSection,
   knownFailureSection,
+  keyFigures,
   matrixSection,
   regressionSection,
   noticeSection,
@@ -45,6 +47,6 @@ export function renderNightHtml(report: NightReport): string {
     title: `${verdictWords[judgement.verdict].word}: ${night.id}`,
     footer: `Night ${night.id}. docs/nightly-reference.md explains this page.`,
     style: nightStyle,
-    skipTo: { id: 'matrix', text: 'Skip to the matrix' },
+    hasContents: true,
   });
 }

@@ -20,6 +20,8 @@ export function phaseComparison(cell: CellView): Content {
   const tonight = cell.measured.flatMap(({ summary }) => summary ?? []);
   const changes = phaseChanges(phaseMedians(cell.history), phaseMedians(tonight));
   if (changes.length === 0) return [];
+  if (changes.every(({ differenceSeconds }) => differenceSeconds === 0))
+    return note('Every phase took as long as before.');
   const longest = Math.max(sumOf(changes, 'beforeSeconds'), sumOf(changes, 'nowSeconds'));
   const bars = [
     bar('Before', changes, 'beforeSeconds', longest),

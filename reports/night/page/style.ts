@@ -1,7 +1,5 @@
 /** Additional styles for the page of a night. The colours are defined in reports/shared/html-style.ts. */
 export const nightStyle = `
-.skip{position:absolute;left:1rem;top:-4rem;padding:.5rem 1rem;background:var(--card);color:var(--accent);border:1px solid var(--strong);border-radius:.35rem;z-index:2}
-.skip:focus{top:.5rem}
 a{color:var(--accent);text-underline-offset:.15em}
 :target{outline:2px solid var(--accent);outline-offset:3px;border-radius:.35rem}
 .matrix{border-collapse:separate;border-spacing:2px}
@@ -35,6 +33,12 @@ a{color:var(--accent);text-underline-offset:.15em}
 .finding h4{font-size:.9375rem;font-weight:600;margin:1.4rem 0 .4rem}
 .finding .amount{font-size:1.25rem;font-weight:600}
 .finding .note{font-size:.875rem}
+.failures{border-left:4px solid var(--fail);padding-left:1rem}
+.failures li{margin:.6rem 0;overflow-wrap:anywhere}
+.failures .told li{margin:.2rem 0}
+.finding details{margin-top:.6rem}
+.finding summary h4{font:inherit;margin:0}
+.finding h5{font-size:.9375rem;font-weight:600;margin:1.4rem 0 .4rem}
 .told li{display:flex;gap:.6rem;align-items:baseline;margin:.35rem 0}
 .told .tag{flex:none}
 .tag.regression,.tag.grown{color:var(--fail);border-color:var(--fail)}
@@ -80,7 +84,6 @@ svg .median{stroke:var(--ink);stroke-width:2}
 .cells td::before{content:attr(data-name);color:var(--soft);font-size:.875rem}
 }
 @media print{
-.skip{display:none}
 .matrix{font-size:.75rem}
 .matrix .median{font-size:.875rem}
 .matrix td:has(a){min-width:0}

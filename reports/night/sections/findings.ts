@@ -1,4 +1,5 @@
 import { shortSeconds } from '../../../lab/results/figures.ts';
+import type { NightFinding } from '../../../lab/results/nights/judgement.ts';
 import { counted } from '../../../lab/util/text/counted.ts';
 import { cards, figure, list, note, paragraph, section } from '../../document/blocks.ts';
 import { except, only } from '../../document/formats.ts';
@@ -33,8 +34,15 @@ export function noticeSection({ noticed }: NightView): Content {
   return section('Improvements and notices', cards(noticed.map(cardOf)), { id: 'notices' });
 }
 
+/** Without one of these, the stall is beside the point, and a page folds it away. */
+const stallFindings: readonly NightFinding['kind'][] = ['slower', 'faster', 'moved', 'outside-prediction'];
+
 function cardOf(cell: CellView): Card {
   const { verdict, before, now } = cell.judged;
+  const isAboutStall = cell.findings.some(({ kind }) => stallFindings.includes(kind));
+  const charts = [figure(stripPlot(before, now)), phaseComparison(cell)];
+  const runs = section('Runs', runList(cell));
+  const foldedStall = section('The stall', [paragraph(stallText(cell)), charts], { fold: 'closed' });
   const badge = verdictWords[verdict];
   const details = detailsOf(cell).map((detail) => detailText(detail, cell));
   return {
@@ -42,10 +50,10 @@ function cardOf(cell: CellView): Card {
     look: `finding ${verdict}`,
     tone: badge.tone,
     title: [`${cell.cell.scenario} on ${cell.row}`, only('page', [' ', badge])],
-    summary: stallText(cell),
+    summary: isAboutStall ? stallText(cell) : except('page', stallText(cell)),
     content: [
       list(details, { look: 'told' }),
-      only('page', [figure(stripPlot(before, now)), phaseComparison(cell), section('Runs', runList(cell))]),
+      only('page', isAboutStall ? [charts, runs] : [runs, foldedStall]),
     ],
   };
 }
@@ -59,7 +67,7 @@ function stallText(cell: CellView): Text {
   ];
 }
 
-function detailText({ label, message, weight, runs = [] }: Detail, cell: CellView): Text {
+export function detailText({ label, message, weight, runs = [] }: Detail, cell: CellView): Text {
   const links = runs.map((id) => {
     const run = cell.runs.find(({ attempt }) => attempt.run === id);
     return run === undefined ? code(id) : runLink(run);

@@ -38,7 +38,7 @@ export function keyFigures({ cells, regressed, knownFailures }: NightView): Cont
   const broken = sum(cells.map((cell) => cell.infrastructure.length));
   const countOf = (verdict: CellJudgement['verdict']): number =>
     cells.filter(({ judged }) => judged.verdict === verdict).length;
-  const ofAll = `of ${count(cells.length)} cells`;
+  const ofAll = `of ${counted(cells.length, 'cell')}`;
   const figures = [
     figure('Regressed', regressed.length, ofAll, 'fail'),
     ...(knownFailures.length > 0 ? [figure('Known failures', knownFailures.length, ofAll, 'unknown')] : []),
@@ -46,7 +46,11 @@ export function keyFigures({ cells, regressed, knownFailures }: NightView): Cont
     figure('Unchanged', countOf('unchanged'), ofAll),
     ...(countOf('first-night') > 0 ? [figure('First night', countOf('first-night'), 'without history')] : []),
     figure('No result', countOf('unknown') + countOf('not-run'), 'unknown or not run', 'unknown'),
-    figure('Measured', measured, `runs; ${counted(broken, 'infrastructure failure')}`),
+    figure(
+      'Measured',
+      measured,
+      `${measured === 1 ? 'run' : 'runs'}; ${counted(broken, 'infrastructure failure')}`,
+    ),
   ];
   return only('page', section('Key figures', facts(figures, 'figures'), { id: 'figures', look: 'untitled' }));
 }

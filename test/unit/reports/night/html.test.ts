@@ -61,6 +61,35 @@ describe('the page of a night', () => {
     expect(html).to.match(/<article[^]*id="unmeasured"/);
   });
 
+  it('offers neither to repeat nor to accept a night in which nothing failed', () => {
+    const cells = [{ stack: 's', scenario: 'x', now: [1], before: [1], verdict: 'unchanged' as const }];
+    const { text } = readPage(renderNightHtml(nightReport({ verdict: 'unchanged', cells })));
+    expect(text)
+      .to.contain('of 1 cell ')
+      .and.not.match(/What failed|lab nightly|lab baseline/);
+  });
+
+  it('offers to replay a run that is only slower, which --failed would not repeat', () => {
+    const report = largeNight(1, 1, 2, 1);
+    const inVirtualTime = { ...report, night: { ...report.night, hostClass: 'virtual / qemu 7.2' } };
+    const { text } = readPage(renderNightHtml(inVirtualTime));
+    expect(text)
+      .to.contain(`lab replay ${report.runs[0]?.id ?? ''}`)
+      .and.not.contain('--failed');
+    expect(readPage(renderNightHtml(report)).text).not.to.contain('lab replay');
+  });
+
+  it('has no table of phases that have not changed', () => {
+    const findings = [
+      { kind: 'lost-lock' as const, weight: 'regression' as const, message: 'lost', runs: [] },
+    ];
+    const cells = [
+      { stack: 's', scenario: 'x', now: [20], before: [20], verdict: 'regressed' as const, findings },
+    ];
+    const text = renderNightHtml(nightReport({ cells }));
+    expect(text).to.contain('Every phase took as long as before.').and.not.contain('class="phase-table"');
+  });
+
   it('refuses to show a cell that was not judged', () => {
     const report = exampleNight();
     const unjudged = { ...report, judgement: { ...report.judgement, cells: [] } };
@@ -91,9 +120,9 @@ describe('the page of a night for the keyboard and a screen reader', () => {
     expect(new Set(ids(page)).size).to.equal(ids(page).length);
   });
 
-  it('begins with a link that skips to the matrix', () => {
-    const first = page.tags.find(({ name, attributes }) => name === 'a' || attributes['tabindex'] === '0');
-    expect(first?.attributes).to.include({ class: 'skip', href: '#matrix' });
+  it('begins with its contents, which name only the sections that it has', () => {
+    const links = page.tags.filter(({ name }) => name === 'a').map(({ attributes }) => attributes['href']);
+    expect(links.slice(0, 4)).to.deep.equal(['#top', '#failed', '#figures', '#matrix']);
   });
 
   it('lets every box that scrolls be reached and named, and every drawing be read', () => {
