@@ -7,6 +7,7 @@ const folder = dirname(import.meta.dirname);
 /** The programs are named by their files, because on Windows node_modules/.bin has only scripts for shells. */
 const commands = {
   types: ['typescript/bin/tsc'],
+  'types of the page script': ['typescript/bin/tsc', '--project', 'reports/run/html/script'],
   lint: ['oxlint/bin/oxlint'],
   format: ['oxfmt/bin/oxfmt', '--check'],
 };

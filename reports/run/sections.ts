@@ -5,6 +5,7 @@ import { latencySection } from './html/latency.ts';
 import { auditSection, changeSection, shortAdviceSection } from './sections/advice.ts';
 import { checkSection, faultSection, finalSection } from './sections/checks.ts';
 import { clientSection, loadSection } from './sections/clients.ts';
+import { commandSection } from './sections/commands.ts';
 import { environmentSection, standInSection } from './sections/environment.ts';
 import { eventSection } from './sections/events.ts';
 import {
@@ -37,6 +38,7 @@ const sections: readonly (readonly [RunSection, ...Report[]])[] = [
   [explainedChangeSection, 'explanation'],
   [changeSection, 'page'],
   [stallSection, 'page'],
+  [commandSection, 'page'],
   [lockSection, 'explanation'],
   [throughoutSection, 'explanation'],
   [standInSection, 'page'],

@@ -15,6 +15,8 @@ import { failedStallCheck, mainOutage } from '../../lab/explain/main-outage.ts';
 /** The story of an outage: its timeline of events, as reports show it. */
 export interface Story {
   title: string;
+  /** The time in the run from which its rows count. */
+  startMs: number;
   /** The length of the outage; 0 for problems in a run without an outage. */
   seconds: number;
   /** The names of the windows that measured the outage. */
@@ -48,7 +50,8 @@ export function storiesOf(record: RunRecord): Story[] {
   const hasLostWrites = storyLines.length > 0 && hasLoss(record.clients);
   if (outages.length === 0 && (hasLostWrites || storyLines.some(isTrouble))) {
     const title = 'What happened (times count from the start of the run)';
-    return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(withNeededSteps(storyLines), 0) }];
+    const rows = rowsOf(withNeededSteps(storyLines), 0);
+    return [{ title, startMs: 0, seconds: 0, windows: [], isMain: true, rows }];
   }
   const worstOutage = mainOutage(record);
   const shown = outages.filter(
@@ -67,6 +70,7 @@ export function storiesOf(record: RunRecord): Story[] {
     const length = lengthOf(outage, record);
     return {
       title: `Outage${service === undefined ? '' : ` of ${service}`}: ${length}, starting ${moment(startMs)} into the run`,
+      startMs,
       seconds,
       windows: windows.map(({ name }) => name),
       isMain: outage === main,

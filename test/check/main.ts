@@ -95,6 +95,11 @@ async function checkTypesAndLint(): Promise<boolean> {
   return isOk;
 }
 
-const results = await Promise.all([runAffectedTests(), checkTypesAndLint(), staticCheck('format', print)]);
+const results = await Promise.all([
+  runAffectedTests(),
+  checkTypesAndLint(),
+  staticCheck('types of the page script', print),
+  staticCheck('format', print),
+]);
 process.stdout.write(output.join(''));
 process.exitCode = results.every(Boolean) ? 0 : 1;

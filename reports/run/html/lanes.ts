@@ -5,11 +5,10 @@ import { moment } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/text/counted.ts';
 import { timeLabel, timeTicks } from '../../shared/chart-axis.ts';
 import { overlapsOf } from '../../../lab/results/cluster/overlaps.ts';
-import { defectOf, isActive, stateInWords } from '../../../lab/results/state/cluster-state.ts';
-import { historyOf, periodsOf } from '../../../lab/explain/history/history.ts';
 import { h, type Fragment, type Html } from '../../shared/html.ts';
 import { delaySentences, holdingKinds } from '../explain/throughout.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
+import { serverPeriods, stateLegend } from './server-states.ts';
 
 interface Span {
   fromMs: number;
@@ -32,7 +31,9 @@ function spanLane(label: string, spans: readonly Span[], endMs: number): Fragmen
       const left = (Math.max(0, span.fromMs) / endMs) * 100;
       const width = (Math.min(span.toMs, endMs) / endMs) * 100 - left;
       const title = `${span.about ?? span.text}: ${moment(span.fromMs)} to ${moment(span.toMs)}, ${shortSeconds((span.toMs - span.fromMs) / 1000)}`;
-      return h`<span class="span ${span.className}" style="${`left:${left.toFixed(3)}%;width:${Math.max(0, width).toFixed(3)}%`}" title="${title}"><i>${span.text}</i></span>`;
+      // A narrow span shows only the pieces of its text that fit whole.
+      const pieces = span.text.split(/(?=, | × )/).map((piece) => h`<i>${piece}</i>`);
+      return h`<span class="span ${span.className}" style="${`left:${left.toFixed(3)}%;width:${Math.max(0, width).toFixed(3)}%`}" title="${title}">${pieces}</span>`;
     });
   return spans.length > 0 && lane(label, drawn);
 }
@@ -55,25 +56,24 @@ export function runLanes(record: RunRecord, endMs: number): Fragment {
 }
 
 export function serverLanes(record: RunRecord, endMs: number): Fragment {
-  const periods = periodsOf(historyOf(record), 0, endMs);
-  const rows = new Map<string, Span[]>();
-  for (const { fromMs, toMs, state } of periods)
-    for (const [name, server] of Object.entries(state.servers)) {
-      // Draw nothing for a server before its first DRBD event, because its role is not known yet.
-      if (Object.keys(server.replicas).length === 0) continue;
-      const text = stateInWords(server);
-      const row = rows.getOrInsert(name, []);
-      const last = row.at(-1);
-      if (last?.text === text) last.toMs = toMs;
-      else row.push({ fromMs, toMs, text, className: classOf(server) });
+  return serverPeriods(record, endMs).map(({ server, periods }) => {
+    const spans: Span[] = [];
+    for (const { fromMs, toMs, words, look } of periods) {
+      const last = spans.at(-1);
+      if (last?.text === words) last.toMs = toMs;
+      else spans.push({ fromMs, toMs, text: words, className: look });
     }
-  return [...rows].sort(([a], [b]) => a.localeCompare(b)).map(([name, row]) => spanLane(name, row, endMs));
+    return spanLane(server, spans, endMs);
+  });
 }
 
-function classOf(server: Parameters<typeof isActive>[0]): string {
-  if (server.power !== 'up') return 'off';
-  if (defectOf(server) !== undefined) return 'degraded';
-  return isActive(server) ? 'active' : 'held';
+/** Explains the colours of the servers' rows, because a short span has no room for its text. */
+export function serverLegend(record: RunRecord, endMs: number): Fragment {
+  const periods = serverPeriods(record, endMs).flatMap((each) => each.periods);
+  const items = Object.entries(stateLegend)
+    .filter(([look]) => periods.some((period) => period.look === look))
+    .map(([look, words]) => h`<li><span class="span ${look}"></span>${words}</li>`);
+  return items.length > 0 && h`<ul class="colours" aria-label="Colours of the servers">${items}</ul>`;
 }
 
 /** Stretches in which a client's writes failed instead of blocking. */
@@ -119,7 +119,12 @@ export function overlapLanes(periods: readonly HoldingPeriod[], endMs: number): 
   });
 }
 
-export function timeAxisLane(endMs: number): Html {
+/** Puts rows on one time axis, on which the page's script lets the reader choose a moment. */
+export function timeChart(name: string, rows: Fragment, endMs: number): Html {
+  return h`<div class="chart" data-name="${name}" data-length-ms="${Math.round(endMs)}">${rows}${timeAxisLane(endMs)}</div>`;
+}
+
+function timeAxisLane(endMs: number): Html {
   const ticks = timeTicks(endMs, 12);
   const marks = ticks.map(
     (ms, i) =>
@@ -145,7 +150,7 @@ export function writesEndMs({ clients, windows }: RunRecord): number {
 export function holderSection(record: RunRecord): Content {
   const endMs = Math.max(record.durationMs, writesEndMs(record));
   if (endMs <= 0) return [];
-  const lanes = [runLanes(record, endMs), holderLanes(record.tenures, endMs), timeAxisLane(endMs)];
-  const chart = record.tenures.length > 0 && figure(h`<div class="chart">${lanes}</div>`);
+  const lanes = [runLanes(record, endMs), holderLanes(record.tenures, endMs)];
+  const chart = record.tenures.length > 0 && figure(timeChart('Who was active', lanes, endMs));
   return section('Who was active', [chart, paragraphs(delaySentences(record))], { id: 'holders' });
 }

@@ -12,13 +12,18 @@ import {
   timeTicks,
   type LogAxis,
 } from '../../shared/chart-axis.ts';
-import { h, inlineJson, type Html } from '../../shared/html.ts';
-import { timeAxisLane, failingLane, overlapLanes, runLanes, serverLanes, writesEndMs } from './lanes.ts';
-import { pointsOf, thinned, type Point } from './points.ts';
+import { h, type Html } from '../../shared/html.ts';
+import {
+  failingLane,
+  overlapLanes,
+  runLanes,
+  serverLanes,
+  serverLegend,
+  timeChart,
+  writesEndMs,
+} from './lanes.ts';
+import { maxPoints, pointsOf, thinned, type Point } from './points.ts';
 import { shortSeconds } from '../../../lab/results/figures.ts';
-
-/** The most operations that are drawn for a client. If there are more, only the extremes are kept. */
-const maxPoints = 2400;
 
 /**
  * Renders a panel for each client with its write latency on a log axis, and the faults and server states on
@@ -33,28 +38,21 @@ export function latencySection(record: RunRecord): Content {
   if (endMs <= 0 || drawn.every(({ all }) => all.length === 0)) return [];
   const axis = logAxis(drawn.flatMap(({ all }) => all.map((point) => point.latencyMs)));
   const isThinned = drawn.some(({ all, points }) => points.length < all.length);
-  const hover = drawn.map(({ client, points }) => ({
-    client: client.name,
-    dueMs: points.map((point) => Math.round(point.dueMs)),
-    latencyMs: points.map((point) => Math.round(point.latencyMs * 10) / 10),
-    error: Object.fromEntries(points.flatMap((point, i) => (point.error === null ? [] : [[i, point.error]]))),
-  }));
+  const rows = [
+    runLanes(record, endMs),
+    drawn.map((series) => [panel(record, series, axis, endMs), failingLane(series.client, endMs)]),
+    serverLanes(record, endMs),
+    overlapLanes(record.tenures, endMs),
+  ];
   const chart = h`<figure>
-<div class="chart" id="chart">
-${runLanes(record, endMs)}
-${drawn.map((series) => [panel(record, series, axis, endMs), failingLane(series.client, endMs)])}
-${serverLanes(record, endMs)}
-${overlapLanes(record.tenures, endMs)}
-${timeAxisLane(endMs)}
-<div class="cursor" hidden></div>
-</div>
-<output class="readout" id="readout" hidden></output>
+${timeChart('Writes and servers', rows, endMs)}
+${serverLegend(record, endMs)}
+<p class="readout" hidden>Choose a moment in the chart, or an underlined time or phase, to see the states and logs.</p>
 <figcaption>Each dot is a write: when it was due, and how long it took.${
     isThinned &&
     ' There are too many to draw, so only the slowest and the fastest write of each time slice are shown.'
   }</figcaption>
-</figure>
-<script type="application/json" id="chart-data">${inlineJson({ endMs, clients: hover })}</script>`;
+</figure>`;
   return section('How long each write took', figure(chart), { id: 'latency', look: 'latency untitled' });
 }
 

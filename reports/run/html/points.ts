@@ -1,6 +1,9 @@
 import type { Samples } from '../../../lab/results/record.ts';
 import { highest } from '../../../lab/results/figures.ts';
 
+/** The most operations of a client that a page has. If there are more, only the extremes are kept. */
+export const maxPoints = 2400;
+
 /** One operation as it is drawn. */
 export interface Point {
   dueMs: number;

@@ -4,7 +4,7 @@ import { counted } from '../../../lab/util/text/counted.ts';
 import { folded, list, note, paragraph, section } from '../../document/blocks.ts';
 import type { Content, Text } from '../../document/model.ts';
 import { numeric, table, tableOf } from '../../document/table.ts';
-import { verdictBadge } from '../../document/text.ts';
+import { at, verdictBadge } from '../../document/text.ts';
 import { moment } from '../../shared/figures.ts';
 
 /** The checks that passed. The head of the page lists the others. */
@@ -19,7 +19,7 @@ export function checkSection({ checks }: RunRecord): Content {
 }
 
 export function faultSection({ faults }: RunRecord): Content {
-  const when = (ms: number | null): string => (ms === null ? 'never' : moment(ms));
+  const when = (ms: number | null): Text => (ms === null ? 'never' : at(ms, moment(ms)));
   const content = tableOf('Faults', faults, [
     ['Fault', ({ name }) => name],
     ['Node', ({ node }) => node],

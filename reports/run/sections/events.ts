@@ -4,11 +4,11 @@ import { counted } from '../../../lab/util/text/counted.ts';
 import { figure, section } from '../../document/blocks.ts';
 import type { Content, Row } from '../../document/model.ts';
 import { numeric, table } from '../../document/table.ts';
-import { code, strong, styled, withTooltip } from '../../document/text.ts';
+import { at, code, strong, styled, withTooltip } from '../../document/text.ts';
 import { moment } from '../../shared/figures.ts';
 import { h, type Html } from '../../shared/html.ts';
 
-/** The page's script finds the source and the node of a row by these classes. */
+/** The page's script finds the source, the node and the text of a row by these classes. */
 const columns = [
   numeric('Time'),
   { head: withTooltip('uncertainty of the time', '±'), look: 'num plus-minus note' },
@@ -17,8 +17,12 @@ const columns = [
   { head: 'Event', look: 'text' },
 ];
 
-/** Everything that happened, as a table; with JavaScript it can be filtered by source, node and text. */
-export function eventSection({ events }: RunRecord): Content {
+/**
+ * Everything that happened, and the log lines that the record has kept, as a table. With JavaScript it can be
+ * filtered by source, node and text.
+ */
+export function eventSection(record: RunRecord): Content {
+  const events = [...record.events, ...(record.logs ?? [])];
   if (events.length === 0) return [];
   const rows = events.toSorted((a, b) => a.atMs - b.atMs).map(eventRow);
   const all = table('Events', columns, rows, { id: 'events', look: 'events', rowHeads: null });
@@ -27,7 +31,7 @@ export function eventSection({ events }: RunRecord): Content {
 
 function eventRow({ atMs, uncertaintyMs, source, node, kind, subject, text }: TimelineEvent): Row {
   const uncertainty = uncertaintyMs >= 0.05 && `± ${uncertaintyMs.toFixed(1)} ms`;
-  const origin = [moment(atMs), uncertainty, source, node];
+  const origin = [at(atMs, moment(atMs)), uncertainty, source, node];
   if (kind === 'log') return { look: 'log', cells: [...origin, code(text)] };
   return { cells: [...origin, [strong(kind), subject && [' ', styled('subject', subject)], ` ${text}`]] };
 }

@@ -73,10 +73,10 @@ export function summaryHead(record: RunRecord, withMessages: boolean): Content {
 
 export function pageHead(record: RunRecord): Content {
   const { broken, clients, measurement, startedAt, durationMs } = record;
-  const checks = checksNotPassed(record).map(({ name, verdict, message, isInSummary }) => [
+  const checks = checksNotPassed(record).map(({ name, verdict, message }) => [
     verdictBadge(verdict),
     ' ',
-    styled('message', [strong(name), !isInSummary && ` ${message}`]),
+    styled('message', [strong(name), ` ${message}`]),
   ]);
   const accelerator = record.accelerator === 'virtual' ? 'in virtual time' : `with ${record.accelerator}`;
   const kind = isOfProject(record) ? 'a Vagrant project' : `${record.edition} edition`;

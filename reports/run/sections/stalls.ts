@@ -17,11 +17,11 @@ import {
 } from '../../document/blocks.ts';
 import type { Card, Content, Text } from '../../document/model.ts';
 import { numeric, table, tableOf } from '../../document/table.ts';
-import { bar, code, dash, sign, soft, strong, styled, tag, toned } from '../../document/text.ts';
+import { bar, code, dash, during, sign, soft, strong, styled, tag, toned } from '../../document/text.ts';
 import { exactSeconds, listed, percent, roundSeconds } from '../../shared/figures.ts';
 import { clientSentences, errorSentences, hostSentences, networkSentences } from '../explain/meanwhile.ts';
 import { isSurprising, predictionLine } from '../explain/prediction.ts';
-import { budgetMeter, colourOf, phaseBar } from '../html/phase-bar.ts';
+import { budgetMeter, colourOf, periodOf, phaseBar } from '../html/phase-bar.ts';
 import { seesOnlyClients } from '../measurement.ts';
 import { phaseParts, type PhasePart } from '../phase-parts.ts';
 import { includesRepairSentence } from '../repair-sentences.ts';
@@ -84,7 +84,7 @@ export function stallSection(record: RunRecord): Content {
   return section('Where the time went', cards(wait ? [...stalls, lockCard(wait)] : stalls), { id: 'stalls' });
 }
 
-function lockCard({ phases, seconds, client, open }: LockWait): Card {
+function lockCard({ phases, seconds, client, open, startMs }: LockWait): Card {
   const parts = phaseParts({ phases, stallSeconds: seconds });
   return {
     id: 'lock-wait',
@@ -94,7 +94,7 @@ function lockCard({ phases, seconds, client, open }: LockWait): Card {
       ` on ${client}`,
       open && ', still waiting at the end of the run',
     ],
-    content: [figure(phaseBar(parts, seconds)), legend(parts, 'Wait', seconds)],
+    content: [figure(phaseBar(parts, seconds, startMs)), legend(parts, 'Wait', seconds, startMs)],
   };
 }
 
@@ -103,6 +103,7 @@ function stallCard(window: Window, id: string, record: RunRecord): Card {
   const title = [styled('name', window.name), ` ${window.title}`];
   if (seconds === null) return { id, title, content: note('No write was acknowledged in this window.') };
   const parts = phaseParts(window);
+  const startMs = stallStartMs(window);
   const summary = [
     strong(exactSeconds(seconds)),
     worst !== null && ` on ${worst}`,
@@ -115,8 +116,10 @@ function stallCard(window: Window, id: string, record: RunRecord): Card {
     ...hostSentences(window, record),
   ];
   const content = [
-    parts.length > 0 ? figure(phaseBar(parts, seconds)) : note('No phases were recorded for this stall.'),
-    legend(parts, 'Stall', seconds),
+    parts.length > 0
+      ? figure(phaseBar(parts, seconds, startMs))
+      : note('No phases were recorded for this stall.'),
+    legend(parts, 'Stall', seconds, startMs),
     paragraphs([includesRepairSentence(window, record), unavoidableStallSentence(window, record)]),
     hasLimit(window) && budgetGroup(window, seconds),
     isSurprising(window)
@@ -127,15 +130,24 @@ function stallCard(window: Window, id: string, record: RunRecord): Card {
   return { id, title, summary, content };
 }
 
-function legend(parts: readonly PhasePart[], total: string, seconds: number): Content {
+function stallStartMs({ phases, stalls, worst, startMs }: Window): number {
+  const firstPhase = phases.find((phase) => phase.seconds !== null);
+  return firstPhase?.startMs ?? stalls.find(({ client }) => client === worst)?.startMs ?? startMs;
+}
+
+function legend(parts: readonly PhasePart[], total: string, seconds: number, startMs: number): Content {
   const columns = [
     'Phase',
     numeric('Time'),
     { head: 'Ended by', look: 'evidence' },
     { head: 'Setting', look: 'governed' },
   ];
+  const nameOf = (part: PhasePart): Text => {
+    const period = periodOf(part, startMs);
+    return period === undefined ? part.label : during(period, part.label);
+  };
   const rows = parts.map((part) => [
-    [sign(String(part.number), `key ${colourOf(part)}`), part.label],
+    [sign(String(part.number), `key ${colourOf(part)}`), nameOf(part)],
     part.ms === null ? dash : exactSeconds(part.ms / 1000),
     evidenceOf(part),
     code(part.governedBy),
@@ -148,7 +160,8 @@ function evidenceOf({ observed, ms, insideOf, evidence, includes, uncertaintyMs 
   return [
     !observed && [tag('not observed'), ' '],
     ms === null && insideOf !== undefined && ['part of ', strong(insideOf), '. '],
-    evidence,
+    // The row ends with the uncertainty of the phase, which includes that of its evidence.
+    uncertaintyMs > 0 ? evidence.replace(/, ±[\d.]+ ms\)/, ')') : evidence,
     includes.length > 0 && [' ', soft(`includes ${includes.join(', ')}`)],
     uncertaintyMs > 0 && [' ', soft(`± ${uncertaintyMs.toFixed(1)} ms`, 'keep')],
   ];

@@ -18,7 +18,9 @@ import { mainStory, storiesOf, type Story, type StoryRow } from '../story.ts';
 /** The story of each outage that was not a clean takeover, and what differed from the healthy cluster. */
 export function storySection(record: RunRecord): Content {
   const content = [
-    storiesOf(record).map(({ title, rows }) => section(title, timeline(title, rows.map(timelineRow)))),
+    storiesOf(record).map(({ title, rows, startMs }) =>
+      section(title, timeline(title, rows.map(timelineRow), { startMs })),
+    ),
     inspectionViewsOf(record).map((inspection) => differenceSection(inspection)),
   ];
   return section(except('terminal', 'What happened'), content, { id: 'story' });

@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
 import * as bad from '../../../fixtures/bad-records.ts';
+import { galleryRun } from '../../../fixtures/gallery.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { eventfulRecord, reportRecords } from '../../../fixtures/report-records.ts';
 import { columns, openLoopSamples } from '../../../fixtures/samples.ts';
@@ -65,7 +66,9 @@ describe('the HTML report', () => {
   });
 
   it('gives a phase its colour of the table in all windows', () => {
-    const keys = [...renderHtml(exampleRecord()).matchAll(/class="key (p\d)"[^>]*>\d+<\/span>([^<]+)</g)];
+    const keys = [
+      ...renderHtml(exampleRecord()).matchAll(/class="key (p\d)"[^>]*>\d+<\/span><span[^>]*>([^<]+)</g),
+    ];
     const coloured = keys.map(([, colour, label]) => `${label} ${colour}`);
     expect(coloured).to.include.members(['detect failure p1', 'client retries p6']);
     expect(coloured.filter((each) => each === 'promote disk p3')).to.have.length(2);
@@ -96,10 +99,21 @@ describe('the HTML report', () => {
     expect(text.indexOf('never-two-active')).to.be.above(text.indexOf('checks passed'));
   });
 
+  it('says what a failed check has found', () => {
+    const record = bad.recordWithLoss();
+    const { name = '', message = '' } = record.checks.find(({ verdict }) => verdict === 'fail') ?? {};
+    expect(read(record).text).to.contain(`${name} ${message}`);
+  });
+
+  it('gives a phase one uncertainty', () => {
+    const rows = renderHtml(galleryRun('meatware')).match(/<td class="evidence">.*?<\/td>/g) ?? [];
+    expect(Math.max(...rows.map((row) => row.split('±').length - 1))).to.equal(1);
+  });
+
   it('links only to files beside it, whatever their names are', () => {
     const files = ['nodes/nfs01/ha-log', 'javascript:alert(1)', '//example.org/x', 'a b#c?"d'];
     const links = read(exampleRecord({ files })).tags.flatMap((tag) => tag.attributes['href'] ?? []);
-    expect(links).to.deep.equal([
+    expect(links.filter((href) => !href.startsWith('#'))).to.deep.equal([
       './nodes/nfs01/ha-log',
       './javascript%3Aalert(1)',
       './//example.org/x',
