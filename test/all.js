@@ -110,6 +110,8 @@ const windows = [
 ];
 /** Its servers run in real time, so it does not yield. The test of the memory takes over an hour. */
 const drills = suite('drills', '(?!the memory)').slice(1);
+/** A browser has time limits in real time, so it does not yield either. */
+const pages = ['the pages, in Chromium', suite('pages').slice(1)];
 /** The tuning runs the twin of that example too. */
 const notInOwnClusters =
   hasAllSuites && !isComplete ? 'a tuning of|examples/keepalived passes' : 'a tuning of';
@@ -140,6 +142,7 @@ const linuxSuites = () => [
     ['the election of keepalived', suite('keepalived')],
     ['drills of databases and web services', drills],
     ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],
+    pages,
   ),
 ];
 /** Its machines run in real time, so it has the host to itself, after all other suites. */
@@ -186,7 +189,10 @@ if (runsAll) {
 const prepare = async () => {
   const servers = isComplete ? 'drills' : 'postgres';
   const wine = hasWindowsNode ? ['wine'] : [];
-  for (const name of ['shellcheck', ...withAllSuites('keepalived', servers, 'ssh', 'vagrant', ...wine)])
+  for (const name of [
+    'shellcheck',
+    ...withAllSuites('keepalived', servers, 'ssh', 'vagrant', 'browser', ...wine),
+  ])
     await run(`install ${name}`, script('install-packages.ts', name));
   // It packs the checkout, which writes dist/ again, so no other suite may run meanwhile.
   if (hasAllSuites) await tally(['the installed package', suite('package')]);

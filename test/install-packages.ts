@@ -15,6 +15,7 @@ const servers = new Map([
 ]);
 const groups = new Map([
   ...servers,
+  ['browser', needs.browserNeeds],
   ['keepalived', needs.keepalivedNeeds],
   ['ssh', needs.sshNeeds],
   ['vagrant', needs.vagrantNeeds],

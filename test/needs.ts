@@ -70,6 +70,12 @@ export const mariadbNeeds = needs({
 export const tlsNeeds = needs({ dnsmasq: 'dnsmasq-base', openssl: 'openssl' });
 export const webNeeds = [...tlsNeeds, ...needs({ ...namespaceNeeds, nginx: 'nginx-light', curl: 'curl' })];
 
+/** For test:pages. Without a font, Chromium lays out no text. */
+export const browserNeeds = needs({
+  chromium: 'chromium',
+  '/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf': 'fonts-dejavu-core',
+});
+
 /** For test:agents. */
 export const agentNeeds = needs(namespaceNeeds);
 
