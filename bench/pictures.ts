@@ -19,7 +19,7 @@ export async function benchPictures(): Promise<BenchRow[]> {
     writeFileSync(page, renderHtml(parseRecord(gunzipSync(readFileSync(source)).toString(), source)));
     const offline = ['--disable-background-networking', '--disable-component-update', '--disable-sync'];
     const asRoot = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-    const shot = ['--headless', '--hide-scrollbars', '--window-size=1100,720', `--screenshot=${picture}`];
+    const shot = ['--headless', '--hide-scrollbars', '--window-size=1100,765', `--screenshot=${picture}`];
     const profile = `--user-data-dir=${join(folder, 'profile')}`;
     await execa('chromium', [...offline, ...asRoot, ...shot, profile, pathToFileURL(page).href], {
       timeout: 120_000,

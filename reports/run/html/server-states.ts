@@ -12,7 +12,7 @@ import type { ReplicaState } from '../../../lab/results/state/replica-state.ts';
 export const stateLegend = {
   active: 'active',
   held: 'standby',
-  changing: 'joining, or primary but not serving',
+  changing: 'primary or joining',
   degraded: 'resyncing, old data or no disk',
   off: 'down, booting, frozen or unreachable',
 };
