@@ -132,10 +132,10 @@ const linuxSuites = () => [
   ...withAllSuites(
     ['a tuning', suite('own-clusters', 'a tuning of')],
     ['every fault in a real cluster', suite('contract')],
-    ...['pacemaker-centos7', 'pacemaker-nfs', 'heartbeat-etch-iscsi'].map(stack),
+    ...['pacemaker-nfs', 'heartbeat-etch-iscsi'].map(stack),
     ...(hasWindowsNode ? [windows] : []),
     ['commands on real machines', suite('e2e')],
-    ...(isComplete ? [stack('heartbeat-lenny-vm')] : []),
+    ...(isComplete ? ['pacemaker-centos7', 'heartbeat-lenny-vm'].map(stack) : []),
     stack('heartbeat-etch-apache'),
     ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
     ['the packaged agents of Debian 12 and 13', suite('agents')],

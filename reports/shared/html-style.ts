@@ -19,6 +19,8 @@ html{-webkit-text-size-adjust:100%;text-size-adjust:100%}
 body{margin:0 auto;padding:2.5rem 1.5rem 4rem;max-width:74rem;background:var(--page);color:var(--ink);
 font:1rem/1.5 system-ui,-apple-system,"Segoe UI",Roboto,"Noto Sans","DejaVu Sans",sans-serif;font-variant-numeric:tabular-nums;overflow-wrap:break-word}
 h1{font-size:clamp(1.375rem,1rem + 1.5vw,1.875rem);line-height:1.25;letter-spacing:-.012em;font-weight:650;margin:.6rem 0 .75rem;max-width:52rem;text-wrap:balance}
+.home{margin:-1rem 0 .75rem;font-size:.875rem}
+@media print{.home{display:none}}
 h2{font-size:1.25rem;line-height:1.3;font-weight:650;letter-spacing:-.006em;margin:0 0 1rem}
 h3{font-size:1rem;font-weight:600;margin:0}
 section{margin-top:2.5rem}

@@ -105,6 +105,6 @@ describe('docs/reference.md', () => {
         import.meta.filename,
         await reference(cwd),
       );
-      expect(text).to.contain('--max-stall <seconds>').and.contain('`deadtime=10` (s)');
+      expect(text).to.contain('--max-stall <time>').and.contain('`deadtime=10` (s)');
     })).timeout(60_000);
 });

@@ -53,18 +53,6 @@ describe('what is known of a stack from records', () => {
     expect(current(others)).to.include({ ran: false, newestPass: null, newestFail: null });
     expect(describeRuns(current(others))).to.equal('none yet');
   });
-
-  it('says of a period edition that it is only rendered, until it has run', () => {
-    const period = (records: readonly RunRecord[]): string =>
-      stackRuns(heartbeatSarge, summaries(records))
-        .editions.filter(({ edition }) => edition === 'period')
-        .map(describeRuns)
-        .join();
-    expect(period([run('2026-03-01')])).to.equal('none; for lab plan only');
-    expect(period([run('2026-03-01', { edition: 'period', verdict: 'fail' })])).to.equal(
-      'hard-halt failed 2026-03-01',
-    );
-  });
 });
 
 describe('lab list stacks', () => {
@@ -87,20 +75,16 @@ describe('lab list stacks', () => {
       }
     }));
 
-  it('shows what ran and when as a table, with the article last', () =>
+  it('shows what ran and when as a table, with one row for each stack', () =>
     inFolder(async (folder) => {
       await keep(folder, run('2026-03-01'));
       await keep(folder, run('2026-03-02', { verdict: 'fail' }));
       const { code, stdout } = await runLab(folder, ['list', 'stacks']);
       expect(code).to.equal(0);
-      const { title, author, date } = heartbeatSarge.period?.article ?? {};
       const lines = stdout.split('\n').filter((line) => line.startsWith('heartbeat-sarge '));
-      expect(lines).to.have.length(2);
-      expect(lines[0]).to.match(
-        / current +debian-12 +hard-halt passed 2026-03-01; hard-halt failed 2026-03-02 /,
-      );
-      expect(lines[1]).to.match(/ period +debian-sarge +none; for lab plan only /);
-      for (const line of lines) expect(line.endsWith(`${title} (${author}, ${date})`)).to.equal(true);
+      expect(lines.map((line) => line.split(/ {2,}/))).to.deep.equal([
+        ['heartbeat-sarge', heartbeatSarge.title, 'hard-halt passed 2026-03-01; hard-halt failed 2026-03-02'],
+      ]);
     }));
 
   it('looks into the folder that it is told', () =>

@@ -13,7 +13,7 @@ describe('what people type', function () {
       `nightly --list --stacks heartbeat-sarge ${night} --format github`,
     ],
     ['scenario hard-halt --dry-run --max-stall 15s', 'scenario hard-halt --check --max-stall 15'],
-    ['prune --keep 1 --dry-run', 'prune --keep 1'],
+    ['prune --images --dry-run', 'prune --images'],
     ['plan heartbeat-sarge --set auto_failback=off', 'plan heartbeat-sarge --set autoFailback=off'],
   ];
 

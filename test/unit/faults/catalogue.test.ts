@@ -110,7 +110,7 @@ describe('lab inject and lab heal', () => {
     [
       'a time that is none',
       ['inject', 'halt', 'nfs01', '--for', 'ever'],
-      '--for must be a positive number of seconds',
+      "--for: 'ever' is not a valid duration",
     ],
     ['a lab that is not there', ['inject', 'halt', 'nfs01'], 'there is no lab'],
     ['nothing to heal', ['heal'], 'there is no lab'],

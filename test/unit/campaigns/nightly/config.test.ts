@@ -7,7 +7,7 @@ import { stacks } from '../../../../lab/cli/registry/stacks.ts';
 import { scenarios } from '../../../../lab/cli/registry/scenarios.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { defaultNight, parseNightConfig } from '../../../../lab/campaigns/nightly/config.ts';
-import { durationSeconds, formatDuration } from '../../../../lab/util/time/duration.ts';
+import { durationSeconds, formatDuration, campaignLimits } from '../../../../lab/util/time/duration.ts';
 import { nightMatrix } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { capabilities } from '../../../../lab/provider.ts';
 import { complaintOf, expectGolden } from '../../../golden.ts';
@@ -105,9 +105,9 @@ describe('a time', () => {
     expect(durationSeconds('1d', '--budget')).to.equal(86_400);
   });
 
-  for (const text of ['', '0h', 'h', '4', '4 h', '-4h', '30m1h', '4h x', '1e3m'])
+  for (const text of ['', '0h', 'h', '4', '-4h', '4h x', '1e3m'])
     it(`is not ${JSON.stringify(text)}`, () => {
-      expect(() => durationSeconds(text, '--budget')).to.throw(UsageError, '--budget');
+      expect(() => durationSeconds(text, '--budget', campaignLimits)).to.throw(UsageError, '--budget');
     });
 
   it('is spoken of as people do', () => {

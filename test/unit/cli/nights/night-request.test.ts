@@ -15,6 +15,6 @@ describe('the longest stall that passes in a night', () => {
       writeFileSync(join(cwd, 'nightly.yaml'), 'maxStall: 45\n');
       expect(await maxStall({})).to.equal(45);
       expect(await maxStall({ maxStall: '30' })).to.equal(30);
-      expect((await failureOf(maxStall({ maxStall: '-1' }))).message).to.contain('--max-stall must be');
+      expect((await failureOf(maxStall({ maxStall: '-1' }))).message).to.contain("--max-stall: '-1' is not");
     }));
 });

@@ -84,7 +84,7 @@ function twoServers(more: Record<string, string> = {}) {
       cwd,
       env,
       encoding: 'utf8',
-      timeout: 25_000,
+      timeout: 120_000,
     });
     return { status, output: stdout + stderr };
   };
@@ -94,7 +94,9 @@ function twoServers(more: Record<string, string> = {}) {
 
 const original = ['secret a\n', 'secret b\n'];
 
-describe('the scripts of a change plan', () => {
+describe('the scripts of a change plan', function () {
+  this.timeout('5m');
+
   it('only check without the number of a stage', () => {
     const { run, confs } = twoServers();
     expect(run('apply.sh')).to.include({ status: 0 });

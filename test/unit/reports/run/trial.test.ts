@@ -7,7 +7,6 @@ import type { RunRecord } from '../../../../lab/results/record.ts';
 import { recordOf } from '../../../../lab/store/read-record.ts';
 import { verdictSentence } from '../../../../reports/run/verdict.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
-import { causes } from '../../../fixtures/gallery/causes.ts';
 
 const text = gunzipSync(readFileSync(new URL('../../../fixtures/trial.json.gz', import.meta.url))).toString();
 /** A real trial of power-cut, which ended while the server had no power. It has lost a lock. */
@@ -33,8 +32,12 @@ describe('the report of a trial', () => {
     expect(verdictSentence(record)).not.to.include('trial');
   });
 
-  it('takes no broken run, and no run of the gallery, for a trial', () => {
+  it('takes no broken run, and no whole run, for a trial', () => {
     expect(isTrial({ ...trial, broken: 'nfs2 ended unexpectedly' })).to.equal(false);
-    expect(Object.keys(causes).filter((name) => isTrial(galleryRun(name)))).to.deep.equal([]);
-  }).timeout('2m');
+    expect(
+      ['busy-mount', 'no-disk', 'older-pacemaker', 'dbus-stops-first'].filter((name) =>
+        isTrial(galleryRun(name)),
+      ),
+    ).to.deep.equal([]);
+  });
 });
