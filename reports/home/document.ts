@@ -44,7 +44,7 @@ export function renderHomeHtml(entries: readonly HomeEntry[]): string {
 
 function filterForm(kinds: readonly string[]): Content {
   return figure(h`<search class="filter" hidden>
-<input type="search" aria-label="Filter" placeholder="Filter by stack, scenario, setting or date">
+<input type="search" aria-label="Filter" placeholder="name, setting or date">
 <select aria-label="Kind"><option value="">all kinds</option>${kinds.map((kind) => h`<option>${kind}</option>`)}</select>
 <label><input type="checkbox"> only what did not pass</label>
 <output></output>

@@ -19,6 +19,7 @@ import { readJson } from '../../util/input/strict-schema.ts';
 import { counted } from '../../util/text/counted.ts';
 import { stacks } from '../registry/stacks.ts';
 import { longestStallOf } from './longest-stall.ts';
+import { applicationSettings } from '../../stack/application-settings.ts';
 
 /** Returns the entries of a results folder, the newest first. */
 export async function readHomeEntries(home: string): Promise<HomeEntry[]> {
@@ -53,16 +54,16 @@ async function runEntries(home: string): Promise<HomeEntry[]> {
 
 /** The defaults of a built-in stack. Those of any other are not stored, so its first run stands for them. */
 function usualSettings(first: RunSummary): Settings {
-  const stack = stacks.find(({ name }) => name === first.stack);
-  if (stack === undefined) return first.settings;
-  return {
-    ...first.settings,
-    ...Object.fromEntries(stack.settings.map(({ name, defaults }) => [name, defaults.current])),
-  };
+  const known = stacks.find(({ name }) => name === first.stack)?.settings ?? [];
+  const defaults = [...applicationSettings, ...known].map(
+    ({ name, defaults }) => [name, defaults.current] as const,
+  );
+  return { ...first.settings, ...Object.fromEntries(defaults) };
 }
 
 function runEntry(run: RunSummary, usual: Settings): HomeEntry {
-  const changed = Object.entries(run.settings).filter(([name, value]) => value !== usual[name]);
+  // Another cluster may have had the same name, and other settings.
+  const changed = Object.entries(run.settings).filter(([name, value]) => value !== (usual[name] ?? value));
   return {
     kind: 'run',
     title: `${run.scenario} on ${run.stack}`,
