@@ -9,8 +9,11 @@ import type { Variant } from './subject.ts';
 
 type Judged = Pick<Rehearsal, 'verdict' | 'problem'>;
 
-/** The plan may cost these. The page says so for each stage. */
-const costChecks = /^(?:locks-kept|no-failed-operation|service .*)$/;
+/**
+ * The plan may cost these, and the page says so for each stage. Where the service ends up is no harm either: it may
+ * have begun on another server than in the runs of the unchanged cluster.
+ */
+const costChecks = /^(?:locks-kept|no-failed-operation|service-on-expected-node|service .*)$/;
 
 /** Starts the three runs, or finds them. */
 export async function rehearsalRuns(runs: Runs, { route, spec }: Variant): Promise<(Measured | undefined)[]> {

@@ -50,6 +50,11 @@ describe('the rehearsal of a tuning', function () {
     expect((await tuned({ twist })).rehearsal?.verdict).to.equal('pass');
   });
 
+  it('does not blame the undo if the service moves back after the crash that follows it', async () => {
+    const twist = inRun('plan-undo', (record) => failing(record, 'service-on-expected-node'));
+    expect((await tuned({ twist })).rehearsal?.verdict).to.equal('pass');
+  });
+
   it('reports a harm of the reboots, but does not blame the plan for it', async () => {
     const tuning = await tuned({
       twist: inRun('plan-reboot', (record) => failing(record, 'never-two-active')),
