@@ -11,6 +11,7 @@ import { outagesOf } from '../explain/outages.ts';
 import { fencingsInReturn } from '../results/events/mutual-fencing.ts';
 import { isCrash } from '../results/events/fault-effects.ts';
 import { needsForce } from '../software/drbd/replica.ts';
+import { differencesAt } from '../explain/evidence/inspections.ts';
 
 /** A working cluster reacts to a failure within this time of detecting it. */
 const reactionMs = 10_000;
@@ -107,12 +108,20 @@ const lockLost: Evidence = ({ record, split }) =>
   lockCauseOf(record)?.id === 'not-reclaimed' &&
   'a file lock was lost at the failover';
 
+/** The audit has read the files as they were before the run. */
+function hasEditedConfiguration(record: RunRecord): boolean {
+  return (record.inspections?.outages ?? [])
+    .flatMap((inspection) => differencesAt(inspection, record))
+    .some(({ topic, line }) => topic === 'file' && /\/(?:keepalived\.conf|haresources)$/.test(line));
+}
+
 /**
  * Confirms that nothing restarted a dead service. Skipped if there are several services: it is not recorded
  * which one died.
  */
 const staysDown: Evidence = ({ record, sole, stalledMs, during, causes }, about) =>
   about.length > 0 &&
+  !hasEditedConfiguration(record) &&
   record.clients.every(({ service }) => service === undefined) &&
   (causes.includes('refused-connections') ||
     (sole?.effects?.kills !== undefined &&

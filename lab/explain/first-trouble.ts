@@ -44,9 +44,12 @@ function lastWriteMs({ clients, durationMs }: RunRecord): number {
   return clients.length === 0 ? durationMs : Math.max(...endsMs);
 }
 
-/** A cluster manager mostly repeats what others have said. */
-const isSecondHand = (line: TimelineEvent): boolean =>
-  isFromManager(line) || repeatsOthers(reasonOf(line).program);
+/** Pacemaker and Corosync mostly repeat what others have said. Nobody else reports a probe that has failed. */
+function isSecondHand(line: TimelineEvent): boolean {
+  const isFromPacemaker =
+    repeatsOthers(reasonOf(line).program) || (line.kind !== 'log' && isFromManager(line));
+  return isFromPacemaker && line.shows !== 'probe-failed';
+}
 
 /** Programs complain at every start, and so do agents during actions that then succeed. */
 function isHarmless({ text, atMs, node }: TimelineEvent, run: Run): boolean {

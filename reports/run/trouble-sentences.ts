@@ -42,9 +42,9 @@ export function troubleSentences(record: RunRecord, told: readonly string[]): st
 const isNew = (text: string, sentences: readonly string[]): boolean =>
   sentences.every((sentence) => !sentence.toLowerCase().includes(text.toLowerCase()));
 
-function isQuotedIn(sentences: readonly string[], { text, next = '' }: FirstTrouble): boolean {
+function isQuotedIn(sentences: readonly string[], { text }: FirstTrouble): boolean {
   const quotes = sentences.join(' ').match(/(?<=“)[^”]+/g) ?? [];
-  return quotes.some((quote) => quote.includes(text) || text.endsWith(quote) || next.endsWith(quote));
+  return quotes.some((quote) => quote.includes(text) || text.endsWith(quote));
 }
 
 /** The lines around the failure of a unit say no more than its own reason. */

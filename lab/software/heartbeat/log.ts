@@ -51,7 +51,11 @@ export const heartbeatWording = {
     'resource-group': /(?:Acquiring|Releasing) resource group: \S+ (?<value>.*)/,
     'message-rejected': /authentication failed|failed authentication/,
   },
-  topics: { heartbeat: /^heartbeat/, 'heartbeat-links': /\bLink \S+ dead|^heartbeat:/ },
+  topics: {
+    heartbeat: /^heartbeat/,
+    'heartbeat-links':
+      /\bLink \S+ dead|^heartbeat:.*(?:\bdead|late heartbeat|packet|STONITH|shared disks|rexmit|partition|shut|giv(?:e|ing) up)/i,
+  },
   managerLine: /^(?:heartbeat|ResourceManager)/,
   noise: [
     /No pkts missing|: 1 lost packet|Logging daemon is disabled|Core dumps could be lost|Consider setting/,
