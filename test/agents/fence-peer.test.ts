@@ -6,6 +6,7 @@ import { withServers, type Servers } from './servers.ts';
 
 const handler = '/usr/lib/drbd/crm-fence-peer.9.sh';
 const correction = correctionCommands.fencePeer.command();
+const { check } = correctionCommands.fencePeer;
 /** The exit codes with which a handler answers DRBD. */
 const [peerUnreachable, peerFenced] = [5, 7];
 
@@ -67,7 +68,7 @@ describe("the correction of DRBD's handlers", () => {
       const count =
         "grep -c 'crmd=online;;' /usr/lib/drbd/crm-fence-peer.sh /usr/lib/drbd/crm-fence-peer.9.sh";
       expect(await inSystem(1, `${correction}\n${correction}\n${count}`)).to.match(/^\S+:1\n\S+:1$/);
-      const output = await inSystem(1, `echo 'exit 1' >${handler}\n${correction} || echo failed`);
+      const output = await inSystem(1, `echo 'exit 1' >${handler}\n${correction}\n${check} || echo failed`);
       expect(output).to.equal(`${handler}\nfailed`);
     });
   });
