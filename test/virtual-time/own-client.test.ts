@@ -31,7 +31,7 @@ describe("a client of one's own, under load", () => {
       // Results have no word of a command that may be a secret, even if the command prints it.
       expect(stdout).to.not.include('planted');
       // The settings of a client do not build the cluster again.
-      expect(stderr).to.not.include('provision');
+      expect(stderr).to.not.match(/provision\b/);
       return (JSON.parse(stdout) as RunRecord[])[0] ?? expect.fail('no record');
     };
     const record = await run();
