@@ -48,7 +48,9 @@ describe('runs side by side', () => {
   it('have the same digests as one after the other, in the same order', async () => {
     const { status, stdout, stderr } = await lab(...sideBySide);
     expect(status, stderr).to.equal(0);
-    expect(stderr).to.include('2 runs, 2 at a time').and.not.match(/provision\b/);
+    expect(stderr)
+      .to.include('2 runs, 2 at a time')
+      .and.not.match(/provision\b/);
     const records = recordsIn(stdout);
     expect(records.map(({ blow }) => blow?.run)).to.deep.equal([1, 2]);
     expect(new Set(records.map(digestOf)).size).to.equal(2);
