@@ -4,7 +4,8 @@ import { wordings } from './programs.ts';
 /** Words that indicate a problem in any program's log. */
 const trouble = anyOf(
   /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|panic|fail(?:s|ed|ure|ing)?|fault|abort\w*|kill(?:ed|ing))\b/,
-  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|unexpected (?!result)|wrong|bad|mismatch\w*|incompatible|broken|unsafe)\b/,
+  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized)\b/,
+  /\b(?:unexpected (?!result)|wrong|bad|mismatch\w*|incompatible|broken|unsafe)\b/,
   /\b(?:missing|not (?:found|set|running|installed|configured)|no such|no space|is down|dead|corrupt\w*|read-only)\b/,
   /\b(?:timed[ _]out|(?<!-)timeout|does not (?:match|exist)|expired|busy|in use|held|locked|blocked|waiting for|split-brain)\b/,
   ...wordings.flatMap((each) => each.trouble ?? []),

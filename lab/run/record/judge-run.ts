@@ -60,9 +60,9 @@ function withProvisos({ restsOn: earlier, ...record }: RunRecord): RunRecord {
 const harmChecks = [...commonChecks, neverTwoActive, noKernelCrash, noMutualFencing, serviceStays];
 
 /**
- * Judges a run whose scenario was ended by a command that failed, e.g. a repair. It fails if harm is proven, or
- * a stall was too long before that command, or an outage has kept a fault from completing. Otherwise it is broken, because anything else that went wrong
- * may be due to the command.
+ * Judges a run whose scenario was ended by a command that failed, e.g. a repair. It fails if harm is proven, if
+ * a stall was too long before that command, or if an outage has kept a fault from completing. Otherwise it is
+ * broken, because anything else that went wrong may be due to the command.
  * @param error what the command reported
  */
 export function judgeAfterFailedCommand(
