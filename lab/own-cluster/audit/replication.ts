@@ -85,7 +85,9 @@ export const needsDrbd9: Rule = (configuration) => {
   return finding('needs-drbd-9', installed === undefined ? 'note' : 'serious', refusal.at, {
     message: 'Only DRBD 9 understands this line.',
     consequence:
-      'With the in-kernel DRBD 8.4, drbdadm reports a parse error, even if drbd-utils is version 9.',
+      installed === undefined
+        ? 'With the in-kernel DRBD 8.4, drbdadm reports a parse error, even if drbd-utils is version 9.'
+        : `The servers run DRBD ${installed}, so drbdadm reports a parse error, even if drbd-utils is version 9.`,
     remedy: "Check the version in /proc/drbd, and install LINBIT's module if it is 8.4.",
   });
 };
