@@ -6,7 +6,7 @@ import { measures, type SmallRecord } from './advice/series.ts';
 import type { BenchRow } from './row.ts';
 import { formatted } from '../test/formatted.ts';
 
-const page = join(import.meta.dirname, '../docs/results.md');
+const page = join(import.meta.dirname, '../docs/reference/results.md');
 const sarge = 'heartbeat-sarge';
 
 /** Service, clients, stack, scenario, settings. The crashes are those of the advice, with five runs each. */
@@ -31,7 +31,7 @@ const rows: readonly (readonly [string, string, string, string, ...string[]])[] 
   ['HTTP', 'a connection per request', 'heartbeat-etch-apache', 'power-cut'],
 ];
 
-/** Writes the first table of docs/results.md. */
+/** Writes the first table of docs/reference/results.md. */
 export async function benchFailoverTimes(): Promise<BenchRow[]> {
   const lines = ['service | clients | timer | detected | stall | lock wait | runs', '-|-|-|-|-|-|-'];
   for (const [service, clients, stack, scenario, ...set] of rows) {
@@ -56,5 +56,5 @@ export async function benchFailoverTimes(): Promise<BenchRow[]> {
     lines.map((line) => `| ${line} |\n`).join(''),
   );
   writeFileSync(page, await formatted(page, text));
-  return [{ what: 'docs/results.md', measured: `${rows.length} rows`, goal: '', ratio: '' }];
+  return [{ what: 'docs/reference/results.md', measured: `${rows.length} rows`, goal: '', ratio: '' }];
 }

@@ -19,7 +19,7 @@ const systems: readonly [string, Partial<SimulatedSystem>, Partial<Rules>?][] = 
   ['noise ±5 %, 2 repeats, history of 1 night', { repeats: 2, nightsBefore: 1 }],
 ];
 
-/** Judges simulated nights of 40 cells by the rules of nightly.yaml, for docs/nightly-reference.md. */
+/** Judges simulated nights of 40 cells by the rules of nightly.yaml, for docs/reference/nightly.md. */
 export function benchJudgement(): Promise<BenchRow[]> {
   const rows = systems.flatMap(([what, changes, otherRules = {}], i): BenchRow[] => {
     const system = { ...usualSystem, ...changes };

@@ -15,7 +15,7 @@ const heading = '## Every scenario on every stack';
 
 const introduction = `Each cell has the verdict, the longest stall of the run, and the number of lost or damaged writes, if any. A run with
 a short stall can still fail, e.g. because of [errors or lost locks](#errors-and-lost-locks).
-The [reference](reference.md#scenarios) describes each scenario; \`link-flap\` unplugs a cable once, and \`flapping-link\`
+The [reference](commands-and-settings.md#scenarios) describes each scenario; \`link-flap\` unplugs a cable once, and \`flapping-link\`
 repeatedly. \`npm run bench -- results\` generates this section with \`lab nightly --seed ${seed}\`.`;
 
 /** The legend has only the signs that the tables use. */
@@ -41,7 +41,7 @@ export async function writeResults(page: string, results: Results): Promise<void
     introduction,
     legend.map(({ meaning }) => `- ${meaning}`).join('\n'),
     stacksTable,
-    'The next table covers the [examples](own-clusters.md#examples). For `two-services`, it has the longer stall of the two.',
+    'The next table covers the [examples](../guides/own-cluster.md#examples). For `two-services`, it has the longer stall of the two.',
     examplesTable,
   ].join('\n\n');
   writeFileSync(page, await formatted(page, text));

@@ -11,12 +11,12 @@ import type { BenchRow } from './row.ts';
 import { checkVerdicts } from './verdicts.ts';
 
 const root = join(import.meta.dirname, '..');
-const page = join(root, 'docs/results.md');
+const page = join(root, 'docs/reference/results.md');
 /** Keeps the records and the frozen clusters between calls. */
 const folder = join(root, 'lab-results/manual');
 
 /**
- * Measures for an hour, and writes the last section of docs/results.md. The page shows which cells are left,
+ * Measures for an hour, and writes the last section of docs/reference/results.md. The page shows which cells are left,
  * so any checkout can continue. If none is left, all are measured again.
  */
 export async function benchResults(): Promise<BenchRow[]> {
@@ -43,11 +43,16 @@ export async function benchResults(): Promise<BenchRow[]> {
   await writeResults(page, results);
   const left = [...results.values()].filter(isDue).length;
   return [
-    { what: 'docs/results.md', measured: `${left} of ${cells.length} cells left`, goal: '', ratio: '' },
+    {
+      what: 'docs/reference/results.md',
+      measured: `${left} of ${cells.length} cells left`,
+      goal: '',
+      ratio: '',
+    },
   ];
 }
 
-/** Runs every scenario on the two main stacks, and fails if a verdict is not the one in docs/results.md. */
+/** Runs every scenario on the two main stacks, and fails if a verdict is not the one in docs/reference/results.md. */
 export async function benchVerdicts(): Promise<BenchRow[]> {
   const night = NightDocument.parse(
     await nightly([{ stack: 'pacemaker-nfs' }, { stack: 'heartbeat-sarge' }]),

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./nightly.schema.json
 #
 # Settings of `lab nightly`. Copy this file to nightly.yaml in the folder in which you run lab; every key is optional.
-# docs/nightly-reference.md explains more.
+# docs/reference/nightly.md explains more.
 
 # Clusters to test: names, or mappings with settings. Default: the stack of lab.yaml, with its settings; if it names none,
 # all built-in stacks. The known failures of a built-in stack apply only with its default settings.
@@ -39,7 +39,7 @@ repeats: 1
 # Longest stall in seconds that passes. Default: calculated from the settings of each stack.
 # maxStall: 30
 
-# What runs the machines: qemu, virtualbox or libvirt. Default: as in lab.yaml, or see docs/providers.md.
+# What runs the machines: qemu, virtualbox or libvirt. Default: as in lab.yaml, or see docs/reference/platforms.md.
 # provider: qemu
 
 # Time limit. The most important runs come first; runs that do not fit are skipped and listed.

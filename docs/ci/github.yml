@@ -1,4 +1,4 @@
-# .github/workflows/nightly.yml; docs/nightly.md explains it.
+# .github/workflows/nightly.yml; docs/guides/nightly.md explains it.
 # If lab comes from Git, npm 12 needs the line allow-git=root in the .npmrc of your repository.
 name: nightly
 on:

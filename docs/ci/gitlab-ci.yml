@@ -1,4 +1,4 @@
-# .gitlab-ci.yml, for a pipeline schedule; docs/nightly.md explains it.
+# .gitlab-ci.yml, for a pipeline schedule; docs/guides/nightly.md explains it.
 # If lab comes from Git, npm 12 needs the line allow-git=root in the .npmrc of your repository.
 workflow:
   rules:

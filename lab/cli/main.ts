@@ -8,7 +8,7 @@ import { commandNameOf, knownCommands } from './load-commands.ts';
 
 const flushTimeoutMs = 10_000;
 
-/** Runs one command line and ends the process with its exit code (docs/command-line.md). */
+/** Runs one command line and ends the process with its exit code (docs/reference/command-line.md). */
 export async function main(argv: readonly string[]): Promise<never> {
   unsetEmptyVariables(process.env);
   hideArguments(argv);

@@ -39,7 +39,7 @@ const nfsWithSharedState = (configuration: Configuration): Resource | undefined 
   packaged(configuration, 'nfsserver').find(({ params }) => valueOf(params, 'nfs_shared_infodir'));
 
 export const usePortblockCopy =
-  "Use ocf:lab:portblock, the corrected copy that docs/portblock.md describes; 'lab plan pacemaker-nfs' prints the command that installs it.";
+  "Use ocf:lab:portblock, the corrected copy that docs/guides/portblock.md describes; 'lab plan pacemaker-nfs' prints the command that installs it.";
 
 function handlerMisreadsPacemaker(configuration: Configuration): boolean | undefined {
   const hasUtils = versionOf(configuration, 'drbd-utils') !== undefined;

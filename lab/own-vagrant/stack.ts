@@ -58,7 +58,7 @@ export function notBuiltByLab({ file }: VagrantProject): () => never {
   return () => {
     throw new UsageError(
       `this needs a cluster that lab builds, but ${file} builds this one`,
-      'docs/own-vagrant.md lists the commands for a Vagrant project',
+      'docs/guides/own-vagrant.md lists the commands for a Vagrant project',
     );
   };
 }

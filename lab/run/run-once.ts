@@ -57,7 +57,7 @@ export interface RunOptions extends SaveOptions {
 }
 
 /**
- * Runs a scenario once, and saves its record. The steps have the numbers of docs/architecture.md.
+ * Runs a scenario once, and saves its record. The steps have the numbers of docs/dev/architecture.md.
  *
  * If the test setup fails, the record has the verdict `unknown`. The function throws only if the run is
  * interrupted or hits a bug, if this host cannot run the lab, or if the results folder cannot be written.

@@ -1,4 +1,4 @@
-/** Exit codes of the command line (docs/command-line.md). */
+/** Exit codes of the command line (docs/reference/command-line.md). */
 export const exitCode = {
   pass: 0,
   fail: 1,

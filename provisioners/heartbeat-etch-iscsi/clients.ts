@@ -16,7 +16,7 @@ const mountPoint = layout.clientMountPoint;
 const enableHa: StoredAdvice = {
   change: 'iscsi.ha=on: the target moves with the service, so clients need not wait for the failed server',
   risk: 'the LUNs then share the bandwidth and the space of the replicated device',
-  source: 'iscsi.ha in docs/reference.md',
+  source: 'iscsi.ha in docs/reference/commands-and-settings.md',
 };
 
 /** A term of the stall budget that adds no time, and only shows this explanation. */

@@ -42,7 +42,7 @@ const centosSplitBrain = centosRestart(...splitBrain);
  * make a night red, but any other failed check does.
  *
  * List only harm that runs have shown for the same cause. test/unit/provisioners/known-failures.test.ts
- * compares the list with docs/results.md, and with the checks that real runs have failed.
+ * compares the list with docs/reference/results.md, and with the checks that real runs have failed.
  */
 export const knownFailures: Readonly<Record<string, Readonly<Record<string, BuiltInFailure>>>> = {
   'pacemaker-nfs': {

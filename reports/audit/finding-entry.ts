@@ -15,7 +15,7 @@ export function findingEntryText(id: FindingId, width: number): string {
   return terminalText(findingEntry(id), { colour: false, width });
 }
 
-/** Explains a kind of finding, for the terminal and for docs/findings.md. */
+/** Explains a kind of finding, for the terminal and for docs/reference/findings.md. */
 export function findingEntry(id: FindingId): Content {
   const { finds, reason, remedy, exceptions, examples = [], scenario, source } = catalogue[id];
   return [

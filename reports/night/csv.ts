@@ -5,7 +5,7 @@ import { namedValues } from '../../lab/util/text/counted.ts';
 
 type Row = CellView & { run: RunView | null; night: NightReport['night'] };
 
-/** Columns with their values. Describe a new column in docs/files.md too. */
+/** Columns with their values. Describe a new column in docs/reference/files.md too. */
 const columns: readonly CsvColumn<Row>[] = [
   ['night', ({ night }) => night.id],
   ['cell', ({ cell }) => cell.key],

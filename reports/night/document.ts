@@ -45,7 +45,7 @@ export function renderNightHtml(report: NightReport): string {
   const { night, judgement } = report;
   return pageText(nightDocument(report), {
     title: `${verdictWords[judgement.verdict].word}: ${night.id}`,
-    footer: `Night ${night.id}. docs/nightly-reference.md explains this page.`,
+    footer: `Night ${night.id}. docs/reference/nightly.md explains this page.`,
     style: nightStyle,
     hasContents: true,
   });

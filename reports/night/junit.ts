@@ -16,7 +16,7 @@ import {
 import { incompleteSuite, renderJunit, type Problem, type TestCase } from '../shared/junit.ts';
 
 /**
- * Renders a night as JUnit XML, with a suite for each stack and a test case for each cell. docs/files.md
+ * Renders a night as JUnit XML, with a suite for each stack and a test case for each cell. docs/reference/files.md
  * describes the mapping.
  */
 export function renderNightJunit(report: NightReport): string {

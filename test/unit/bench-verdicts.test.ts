@@ -66,9 +66,9 @@ describe('npm run bench -- verdicts', () => {
   });
 });
 
-describe('docs/results.md', () => {
+describe('docs/reference/results.md', () => {
   it('has the tables that the benchmark would write from its cells', async () => {
-    const text = readFileSync(join(import.meta.dirname, '../../docs/results.md'), 'utf8');
+    const text = readFileSync(join(import.meta.dirname, '../../docs/reference/results.md'), 'utf8');
     const copy = join(mkdtempSync(join(tmpdir(), 'verdicts-')), 'results.md');
     writeFileSync(copy, text);
     await writeResults(copy, resultsIn(text));

@@ -102,7 +102,8 @@ async function dryRuns(cwd: string, pieces: { shell: string; status?: number }[]
 
 describe('the examples for CI', () => {
   it('are those that the manual names, and hold no secret', () => {
-    const page = readFileSync('docs/nightly.md', 'utf8') + readFileSync('docs/providers.md', 'utf8');
+    const page =
+      readFileSync('docs/guides/nightly.md', 'utf8') + readFileSync('docs/reference/platforms.md', 'utf8');
     for (const file of Object.keys(examples)) {
       expect(page, file).to.contain(`](ci/${file})`);
       expect(read(file), file).not.to.match(/secrets\.|password|token|credentials/i);

@@ -9,7 +9,7 @@ import { expectGeneratedPage } from './generated-page.ts';
 const introduction = `A check asks one question about a run. The run fails if any check fails; otherwise it is \`unknown\` if any check is.
 If \`lab\` itself broke, the run is always \`unknown\`. So is a run that a failed command has ended, such as a repair, unless it
 has shown harm, an unwanted takeover or too long a stall. \`lab report\` applies the current checks to stored runs of built-in
-scenarios. [Troubleshooting](troubleshooting.md) says what to do about each verdict.`;
+scenarios. [Troubleshooting](../guides/troubleshooting.md) says what to do about each verdict.`;
 
 /** Returns which built-in scenarios list the check, in as few names as possible. */
 function scenariosWith(check: string): string {
@@ -30,7 +30,7 @@ function sectionOf(name: string, { failsIf, unknownIf, judges, note }: CheckDesc
   return [`## ${name}`, facts.join('\n'), ...(note === undefined ? [] : [note])];
 }
 
-describe('docs/checks.md', () => {
+describe('docs/reference/checks.md', () => {
   const entries = Object.entries(checkCatalogue);
 
   it('describes every check (add a new one to lab/checks/parts/catalogue.ts)', () => {
@@ -45,7 +45,7 @@ describe('docs/checks.md', () => {
 
   it('is generated from the catalogue and the scenarios (LAB_UPDATE_GOLDEN=1 writes it)', async () => {
     const rows = entries.map(([name, { question }]) => `| [\`${name}\`](#${name}) | ${question} |`);
-    const text = await expectGeneratedPage('checks.md', 'Checks', import.meta.filename, [
+    const text = await expectGeneratedPage('reference/checks.md', 'Checks', import.meta.filename, [
       introduction,
       ['| check | question |', '| - | - |', ...rows].join('\n'),
       ...entries.flatMap(([name, description]) => sectionOf(name, description)),

@@ -6,12 +6,12 @@ import { markdownText } from '../../reports/document/markdown.ts';
 import { inFolder, runLab } from './cli/run-lab.ts';
 import { expectGeneratedPage } from './generated-page.ts';
 
-const introduction = `\`lab audit\` reports these findings, and \`lab explain <id>\` prints one of them. The [audit reference](audit-reference.md) explains
-their [severity](audit-reference.md#severity-and-exit-code), and how to [accept one](audit-reference.md#in-ci) in \`lab.yaml\`.
+const introduction = `\`lab audit\` reports these findings, and \`lab explain <id>\` prints one of them. The [audit reference](audit.md) explains
+their [severity](audit.md#severity-and-exit-code), and how to [accept one](audit.md#in-ci) in \`lab.yaml\`.
 
 An example shows one case, in crmsh's syntax if it is for Pacemaker. The audit reports the wrong lines, and not the right ones. Adapt
 the names, addresses and timers; the hint of your own finding has the remedy for your files. An example does not show how to change a
-running cluster, so [try the change on a twin](own-clusters.md#try-a-change-yourself) first. "See it" names the scenario that shows the
+running cluster, so [try the change on a twin](../guides/own-cluster.md#try-a-change-yourself) first. "See it" names the scenario that shows the
 consequence there.`;
 
 const idsOf = (entries: object): FindingId[] => Object.keys(entries).filter(isFindingId);
@@ -28,10 +28,10 @@ function topicParts([title, entries]: [string, object]): string[] {
   return [`## ${title}`, markdownText(idsOf(entries).map((id) => section(id, findingEntry(id))))];
 }
 
-describe('docs/findings.md', () => {
+describe('docs/reference/findings.md', () => {
   it('is generated from the catalogue (LAB_UPDATE_GOLDEN=1 writes it)', async () => {
     const parts = [introduction, contents(), ...Object.entries(topics).flatMap(topicParts)];
-    const text = await expectGeneratedPage('findings.md', 'Findings', import.meta.filename, parts);
+    const text = await expectGeneratedPage('reference/findings.md', 'Findings', import.meta.filename, parts);
     expect(text.match(/(?<=^### ).*/gm)).to.deep.equal(Object.keys(catalogue));
   });
 });

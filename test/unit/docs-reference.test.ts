@@ -81,26 +81,30 @@ async function reference(cwd: string): Promise<string[]> {
     keyLines(labJsonSchema() as Key).join('\n'),
     '## Settings',
     'Each has its default here. Change it with `--set`, or in [`lab.yaml`](command-line.md#settings). "The article" is the ' +
-      'how-to article that [the stack](stacks.md) follows.',
+      'how-to article that [the stack](../guides/stacks.md) follows.',
   );
   for (const { name } of JSON.parse(await printed('list', 'stacks', '--json')) as { name: string }[]) {
     const settings = JSON.parse(await printed('list', 'settings', '--stack', name, '--json')) as Setting[];
     const own = settings.filter((each) => applicationSettings.every((common) => common.name !== each.name));
-    parts.push(`### ${name}`, `See [its description](stacks.md#${name}).`, own.map(settingLine).join('\n'));
+    parts.push(
+      `### ${name}`,
+      `See [its description](../guides/stacks.md#${name}).`,
+      own.map(settingLine).join('\n'),
+    );
   }
   return [
     ...parts,
     '### Own client and load',
-    'Every stack has these; see [Your own client, and load](own-client.md).',
+    'Every stack has these; see [Your own client, and load](../guides/own-client.md).',
     applicationSettings.map(({ name, description }) => `- \`${name}\`: ${escaped(description)}`).join('\n'),
   ];
 }
 
-describe('docs/reference.md', () => {
+describe('docs/reference/commands-and-settings.md', () => {
   it('is what the program says (LAB_UPDATE_GOLDEN=1 writes it)', () =>
     inFolder(async (cwd) => {
       const text = await expectGeneratedPage(
-        'reference.md',
+        'reference/commands-and-settings.md',
         'Reference',
         import.meta.filename,
         await reference(cwd),

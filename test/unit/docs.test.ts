@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
@@ -15,9 +15,7 @@ import { formatted } from '../formatted.ts';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const pages = [
   ...readdirSync(root).filter((name) => name.endsWith('.md')),
-  ...readdirSync(join(root, 'docs'), { withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ name }) => join('docs', name)),
+  ...globSync(['docs/*.*', 'docs/*/*.md'], { cwd: root }),
 ];
 
 function read(page: string): string {
@@ -182,7 +180,9 @@ describe('the documentation', () => {
   }
 
   it('shows every command outside the generated reference', () => {
-    const guides = pages.filter((page) => page.endsWith('.md') && !page.endsWith('docs/reference.md'));
+    const guides = pages.filter(
+      (page) => page.endsWith('.md') && !page.endsWith('docs/reference/commands-and-settings.md'),
+    );
     expect(guides.flatMap((page) => shownCommands(read(page))).map(([verb]) => verb)).to.include.members(
       knownCommands.map((verb) => verb.name),
     );
@@ -203,7 +203,7 @@ describe('the documentation', () => {
     expect(unlisted).to.deep.equal([]);
   });
 
-  const files = read('docs/files.md');
+  const files = read('docs/reference/files.md');
 
   it('describes every file of a running lab', () => {
     expect(writtenFiles).to.have.length.greaterThan(8);

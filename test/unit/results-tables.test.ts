@@ -10,7 +10,7 @@ import {
 import { NightDocument, renderNightJson } from '../../reports/night/json.ts';
 import { nightReport } from '../fixtures/night.ts';
 
-describe('a table of docs/results.md', () => {
+describe('a table of docs/reference/results.md', () => {
   it('tells a pass, a loss, a broken run and a scenario that does not apply from each other', () => {
     const verdict = 'first-night';
     const failback = { name: 'failback', stallSeconds: null, phases: [] };

@@ -85,7 +85,7 @@ describe("a base box from an image like Debian's", function () {
         const { status, stderr } = await lab('up', 'heartbeat-sarge', '--provider', 'libvirt');
         expect(status, stderr).to.equal(0);
         const ran = await runScenario('hard-halt');
-        // Debian 13 loses the lock at the failback with every provider (docs/results.md).
+        // Debian 13 loses the lock at the failback with every provider (docs/reference/results.md).
         expectPass(ran, ['locks-kept']);
         const again = await preparedBox(
           { platform: debian13, provider: 'libvirt', source: { name: 'lab-base-debian-13' }, emulated: true },

@@ -8,7 +8,7 @@ import type { Night } from '../../results/nights/night.ts';
 export type Notification = ReturnType<typeof notificationOf>;
 
 /**
- * The JSON that is posted after a night. docs/files.md describes it.
+ * The JSON that is posted after a night. docs/reference/files.md describes it.
  * @param page path of the report on the host that ran the night, if there is one
  */
 export function notificationOf(night: Night, judgement: Judgement, page: string | null) {

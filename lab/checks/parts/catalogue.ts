@@ -11,30 +11,30 @@ export interface CheckDescription {
 
 const everyRun = 'every run';
 const everyRunIfProblem = 'every run; reports show it only if it finds a problem';
-const measurements = '[`lab measure`](real-cluster.md)';
+const measurements = '[`lab measure`](../guides/real-cluster.md)';
 const yamlSteps = 'hunts, and scenarios in YAML';
 
 /**
- * Describes every check for users, in Markdown. docs/checks.md is generated from it, and a test finds checks
+ * Describes every check for users, in Markdown. docs/reference/checks.md is generated from it, and a test finds checks
  * that are missing here.
  */
 export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   'no-acknowledged-write-lost': {
     question: 'Is every acknowledged write still there?',
-    failsIf: 'a write is [lost or damaged](measurement.md#loss)',
+    failsIf: 'a write is [lost or damaged](../guides/reading-a-report.md#loss)',
     unknownIf:
       'no write was acknowledged, no other machine read the writes back, or a client or replica could not be read',
     judges: 'every run in which clients write, except with `--rpo`',
   },
   'never-two-active': {
     question: 'Was only one server active at a time?',
-    failsIf: 'two servers [held the service](measurement-reference.md#who-held-the-service) at once',
+    failsIf: 'two servers [held the service](measurement.md#who-held-the-service) at once',
     unknownIf: 'a capture or monitor broke off, or `lab` could not see which server was active or primary',
   },
   'stall-within-budget': {
     question: 'Did the clients continue in time?',
     failsIf:
-      "a window's longest stall exceeds its [limit](measurement.md#the-limit) or outlasts the window, " +
+      "a window's longest stall exceeds its [limit](../guides/reading-a-report.md#the-limit) or outlasts the window, " +
       'or a stall outside the windows exceeds 5 s (or `--max-stall`, if that is lower)',
     unknownIf: 'the run has no window, or a client had no acknowledged write',
     note: 'With `--max-stall`, it also judges TypeScript scenarios that do not list it.',
@@ -52,7 +52,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   },
   'locks-kept': {
     question: 'Did the NFS client keep its file lock?',
-    failsIf: 'the [lock](measurement.md#locks) was lost',
+    failsIf: 'the [lock](../guides/reading-a-report.md#locks) was lost',
     unknownIf: 'the main service is NFS, but the lock test did not run or had no clear result',
     judges: everyRun,
   },
@@ -61,7 +61,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     failsIf:
       'one of its scripts failed, or the files or running settings of a server are not as intended afterwards',
     unknownIf: 'the run ended early for another reason',
-    judges: 'the [rehearsal](tune.md#the-rehearsal) of a tuning',
+    judges: 'the [rehearsal](../guides/tune.md#the-rehearsal) of a tuning',
   },
   'service-on-expected-node': {
     question: 'Does the service end up where it should?',
@@ -89,26 +89,26 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     question: 'Would the cluster survive the next fault?',
     failsIf:
       'the cluster is unhealthy at the end (usually after a wait of two minutes), ' +
-      'or a server is [unable to take over](troubleshooting.md#a-standby-that-cannot-take-over)',
+      'or a server is [unable to take over](../guides/troubleshooting.md#a-standby-that-cannot-take-over)',
     unknownIf: 'its health could not be read',
-    note: 'On a [Vagrant project](own-vagrant.md), it is your command `healthy` that decides. Without one, this is not checked.',
+    note: 'On a [Vagrant project](../guides/own-vagrant.md), it is your command `healthy` that decides. Without one, this is not checked.',
   },
   'came-to-rest': {
     question: 'Did the cluster settle after the scenario?',
-    failsIf: 'the cluster keeps changing, or [repeats itself](scenario-reference.md#loops)',
+    failsIf: 'the cluster keeps changing, or [repeats itself](scenarios.md#loops)',
     unknownIf: 'the service moved after `lab` had stopped the writers',
     judges: everyRunIfProblem,
   },
   'service-returns': {
     question: 'Did the service come back without the help of `lab`?',
     failsIf:
-      'a client has been blocked for 10 s or more, or the service keeps restarting, when [`lab` steps in](scenario-reference.md#the-final-repair), ' +
+      'a client has been blocked for 10 s or more, or the service keeps restarting, when [`lab` steps in](scenarios.md#the-final-repair), ' +
       'although a running server has current data and no fault except one of its fence device',
     unknownIf: "the servers' states were not recorded",
     judges: everyRunIfProblem,
     note:
       'It is left out if `served-when-owed` or `stall-within-budget` has already failed. `expect: outage` makes it pass. ' +
-      'On a [Vagrant project](own-vagrant.md), `lab` cannot see who has current data, so any such outage fails.',
+      'On a [Vagrant project](../guides/own-vagrant.md), `lab` cannot see who has current data, so any such outage fails.',
   },
   'no-kernel-crash': {
     question: 'Did every kernel survive?',
@@ -123,7 +123,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     judges: everyRunIfProblem,
   },
   'own-client-works': {
-    question: 'Did [your own client](own-client.md) keep working?',
+    question: 'Did [your own client](../guides/own-client.md) keep working?',
     failsIf:
       'a call fails, unless `client.mayFail` is on; no call succeeds after the scenario; `client.verify` fails; ' +
       'or the longest time without a successful call, minus `client.intervalMs`, exceeds `--max-stall`',
@@ -133,7 +133,7 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     note: 'Without `--max-stall`, the stall of your client has no limit.',
   },
   'load-works': {
-    question: 'Did the [load](own-client.md#load) keep working?',
+    question: 'Did the [load](../guides/own-client.md#load) keep working?',
     failsIf:
       'a call fails, no call succeeds after the scenario, or the longest time without a successful call exceeds `--max-stall`',
     unknownIf: 'the load did not run to the end',
@@ -187,13 +187,13 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   'measurement-sound': {
     question: 'Can the figures be trusted?',
     unknownIf:
-      'the host was [too busy](measurement-reference.md#starvation) or its load is not known, a clock is uncertain ' +
+      'the host was [too busy](measurement.md#starvation) or its load is not known, a clock is uncertain ' +
       'by over 50 ms (250 ms in a real cluster), or before the fault a writer was late or wrote fewer than 10 times',
   },
   'failover-seen': {
     question: 'Did a real cluster have a failover while it was measured?',
     unknownIf:
-      '[the same server](real-cluster-reference.md#who-answered) answered before and after; or no client was interrupted, and no takeover was seen',
+      '[the same server](measure.md#who-answered) answered before and after; or no client was interrupted, and no takeover was seen',
     judges: measurements,
     note: 'If `lab` cannot tell which server answered, an interruption is enough, and the report says that no takeover was confirmed.',
   },
@@ -205,13 +205,13 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   },
   'not-cut-short': {
     question: 'Did the measurement of a real cluster run to its end?',
-    unknownIf: '[a signal](real-cluster-reference.md#the-end-of-a-measurement) ended it early',
+    unknownIf: '[a signal](measure.md#the-end-of-a-measurement) ended it early',
     judges: `${measurements}; reports show it only if it finds a problem`,
   },
   'loss-within-rpo': {
     question: 'Did a real cluster lose no more than its recovery point objective allows?',
     failsIf:
-      'the [recovery point](real-cluster-reference.md#recovery-time-and-recovery-point) exceeds `--rpo`, or a write is damaged',
+      'the [recovery point](measure.md#recovery-time-and-recovery-point) exceeds `--rpo`, or a write is damaged',
     unknownIf: 'not all writes were read back, or the loss includes the first or the last write',
     judges: `${measurements} with \`--rpo\``,
   },

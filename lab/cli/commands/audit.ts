@@ -21,7 +21,7 @@ import { managerOf } from '../../own-cluster/resources.ts';
 import { managerNamed } from '../../software/managers.ts';
 
 export const examples: Examples = [
-  ['lab audit ./my-cluster', 'files of one or both servers, see docs/own-clusters.md'],
+  ['lab audit ./my-cluster', 'files of one or both servers, see docs/guides/own-cluster.md'],
   ['lab audit report.tar.bz2 --json', 'a crm report, for a script'],
   ['lab audit ./my-cluster --format sarif', 'for code scanning'],
   ['lab audit pacemaker-centos7', 'a built-in stack'],

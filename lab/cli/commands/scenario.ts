@@ -40,7 +40,7 @@ export const examples: Examples = [
   ['lab scenario hard-halt --repeat 20 --keep-failed', 'run until it fails, then look at the cluster'],
   ['lab scenario --failed', 'repeat what failed last time'],
   ["lab scenario 'kill-*' --reports ci-reports", 'also as JUnit, Markdown and CSV, for CI'],
-  ['lab scenario ./my-scenario.ts', 'your own scenario, see docs/own-scenarios.md'],
+  ['lab scenario ./my-scenario.ts', 'your own scenario, see docs/guides/extending.md'],
   ['lab scenario ./my-scenario.ts --check', 'is the file correct?'],
 ];
 

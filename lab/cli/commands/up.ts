@@ -21,9 +21,9 @@ const howInWords = {
 export const examples: Examples = [
   ['lab up heartbeat-sarge', 'two servers and two clients'],
   ['lab up heartbeat-sarge --set deadtime=6', 'with a shorter deadtime'],
-  ['lab up ./my-cluster', 'the twin of your own cluster, see docs/own-clusters.md'],
-  ['lab up ./Vagrantfile', 'your own Vagrant project, see docs/own-vagrant.md'],
-  ['lab up ./my-stack.ts', 'your own stack, see docs/own-scenarios.md'],
+  ['lab up ./my-cluster', 'the twin of your own cluster, see docs/guides/own-cluster.md'],
+  ['lab up ./Vagrantfile', 'your own Vagrant project, see docs/guides/own-vagrant.md'],
+  ['lab up ./my-stack.ts', 'your own stack, see docs/guides/extending.md'],
   ['lab up heartbeat-sarge --name second', 'a second cluster next to the first one'],
 ];
 

@@ -39,7 +39,7 @@ const Config = z.strictObject({
   maxStall: MaxStall.describe('Longest stall in seconds that passes. Default: calculated from the settings'),
   boxes: z.record(z.string(), z.unknown()).optional(),
   image: PackageSource.optional().describe("Where Debian's packages and cloud images come from"),
-  twin: TwinOptions.optional().describe('For the twin of your own cluster, see docs/own-clusters.md'),
+  twin: TwinOptions.optional().describe('For the twin of your own cluster, see docs/guides/own-cluster.md'),
   accept: z
     .array(Acceptance)
     .optional()

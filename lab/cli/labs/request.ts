@@ -145,7 +145,7 @@ function ensureProjectIsUsable(
   if (!takesProject)
     throw new UsageError(
       `this command builds clusters of its own, so it does not run ${file}`,
-      'for a Vagrant project, use lab up, lab scenario and lab nightly; see docs/own-vagrant.md',
+      'for a Vagrant project, use lab up, lab scenario and lab nightly; see docs/guides/own-vagrant.md',
     );
   if (existing === undefined || existing.description.ownStack?.file === file) return;
   const { name, stack } = existing.description;

@@ -6,7 +6,7 @@ import { importOwnModule } from './own-module.ts';
 import { stacks } from '../registry/stacks.ts';
 import { scenarios } from '../registry/scenarios.ts';
 
-const exampleHint = 'docs/own-scenarios.md has a complete example';
+const exampleHint = 'docs/guides/extending.md has a complete example';
 
 export type OwnExports = Readonly<Record<string, unknown>>;
 

@@ -9,7 +9,7 @@ import { nfsAndIscsiFindings } from './catalogue/nfs-and-iscsi.ts';
 import { replicationFindings } from './catalogue/replication.ts';
 import { resourcesFindings } from './catalogue/resources.ts';
 
-/** The findings under the headings of docs/findings.md. */
+/** The findings under the headings of docs/reference/findings.md. */
 export const topics = {
   'Fencing and SBD': fencingFindings,
   'Nodes, links and quorum': membershipFindings,
@@ -25,7 +25,7 @@ export const topics = {
 type Topic = keyof typeof topics;
 export type FindingId = { [Title in Topic]: keyof (typeof topics)[Title] }[Topic];
 
-/** Every kind of finding. `lab explain <id>`, SARIF and docs/findings.md show them. */
+/** Every kind of finding. `lab explain <id>`, SARIF and docs/reference/findings.md show them. */
 export const catalogue = Object.assign({}, ...Object.values(topics)) as Readonly<Record<FindingId, Entry>>;
 
 export function isFindingId(text: string): text is FindingId {

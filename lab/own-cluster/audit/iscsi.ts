@@ -19,7 +19,7 @@ export const addressBeforeLun: Rule = (configuration, toolResults) => {
     return finding('address-before-lun', severity, (address.parents[0] ?? address).at, {
       message: `The address ${address.id} can start before the LUN ${lateShare.id}, and stop after it.`,
       consequence,
-      remedy: `Start the address last, or keep port ${port} closed until all LUNs are active, as docs/portblock.md describes.`,
+      remedy: `Start the address last, or keep port ${port} closed until all LUNs are active, as docs/guides/portblock.md describes.`,
       about: targetAndItsLuns(configuration, lateShare, shares),
       earlyAddress: address.id,
     });

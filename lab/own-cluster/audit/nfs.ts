@@ -235,7 +235,7 @@ export const addressBeforeExport: Rule = (configuration, toolResults) =>
         ? 'If clients mount this address, they reach a server without the export, and get EACCES or ESTALE, even on a hard mount.'
         : 'Clients reach a server without the export, and get EACCES or ESTALE, even on a hard mount.',
       remedy:
-        'Start the address last, or keep port 2049 closed until the export is active, as docs/portblock.md describes.',
+        'Start the address last, or keep port 2049 closed until the export is active, as docs/guides/portblock.md describes.',
       // The report of a run cites this finding only if one of these exports was missing.
       about: shares.map(({ id }) => id),
       earlyAddress: address.id,

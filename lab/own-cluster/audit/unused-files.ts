@@ -22,7 +22,7 @@ const maxFilesInMessage = 8;
 export function unusedParts(cluster: OwnCluster): AuditFinding[] {
   const advice = {
     consequence: 'Anything that lab skips is neither audited nor copied to the twin.',
-    remedy: 'If it matters, see docs/audit-reference.md for the files that lab reads.',
+    remedy: 'If it matters, see docs/reference/audit.md for the files that lab reads.',
   };
   const files = [...cluster.others.map(otherFile), ...idleSources(cluster)];
   return [

@@ -8,7 +8,7 @@ import { isVagrantfile } from '../../stack/vagrant-project.ts';
 export const collectHint = "'lab collect <host>...' copies the files from the servers";
 
 export const ownVagrantHint =
-  "if Vagrant or a playbook can build the cluster, 'lab up ./Vagrantfile' tests its real software; see docs/own-vagrant.md";
+  "if Vagrant or a playbook can build the cluster, 'lab up ./Vagrantfile' tests its real software; see docs/guides/own-vagrant.md";
 
 interface Found {
   sources: readonly Source[];
@@ -45,7 +45,7 @@ export function noConfiguration(
     `the files in ${path} are for ${names}, which lab can neither audit nor build a twin of\n` +
       'it reads only the files of Pacemaker, heartbeat, keepalived and DRBD\n' +
       found,
-    `to test the running cluster, cause a failover during: ${commands.join(', or ')}; see docs/real-cluster.md. Or, ${ownVagrantHint}`,
+    `to test the running cluster, cause a failover during: ${commands.join(', or ')}; see docs/guides/real-cluster.md. Or, ${ownVagrantHint}`,
   );
 }
 

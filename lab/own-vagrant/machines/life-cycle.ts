@@ -131,7 +131,7 @@ function ensureCluster({ file }: VagrantProject, machines: readonly DefinedMachi
   if (machines.length < 2)
     throw new UsageError(
       `${file} starts ${machines.length === 0 ? 'no machine' : 'a single machine'}, so nothing could take over`,
-      'define at least two machines; docs/own-vagrant.md has examples',
+      'define at least two machines; docs/guides/own-vagrant.md has examples',
     );
   const odd = machines.find(({ name }) => !/^\w[\w.-]{0,62}$/.test(name));
   if (odd !== undefined)

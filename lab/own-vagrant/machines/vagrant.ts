@@ -73,7 +73,7 @@ export function commonHypervisor(providers: readonly string[], { file }: Project
   if (name !== undefined && distinct.length === 1) return name;
   throw new UsageError(
     `${file} would run on ${listed(distinct)}, but lab can only undo its faults with the snapshots of VirtualBox or of libvirt`,
-    'use --provider virtualbox or --provider libvirt for all machines; for others, see docs/real-cluster.md',
+    'use --provider virtualbox or --provider libvirt for all machines; for others, see docs/guides/real-cluster.md',
   );
 }
 

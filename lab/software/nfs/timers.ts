@@ -218,7 +218,7 @@ function graceTerms({ graceSeconds }: NfsTimes, reconnectSeconds: number): Budge
  */
 export const clientTimers = {
   backOff: 'the back-off of TCP',
-  retransmission: 'the back-off of TCP; see docs/portblock.md',
+  retransmission: 'the back-off of TCP; see docs/guides/portblock.md',
   despitePortblock: 'the back-off of TCP; portblock did not reset this connection',
   connecting: 'the back-off of TCP for a new connection',
   refused: 'a fixed pause of 3 s after a refused connection',

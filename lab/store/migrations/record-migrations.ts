@@ -45,7 +45,7 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
 /**
  * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are null or
  * absent, which means "not observed". Any other input is returned unchanged.
- * docs/files.md lists what each version has added.
+ * docs/reference/files.md lists what each version has added.
  */
 function withNewerFields(json: unknown): unknown {
   const old = Versioned.safeParse(json).data;

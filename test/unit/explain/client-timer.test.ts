@@ -38,7 +38,7 @@ function timer(segments: string, governedBy = anyTimer, subject = 'sv01') {
 
 describe('the timer that ended the wait of a client', () => {
   for (const [segments, expected] of [
-    ['again 6.6, again 13.3, reset 13.301, syn 13.302', 'the back-off of TCP; see docs/portblock.md'],
+    ['again 6.6, again 13.3, reset 13.301, syn 13.302', 'the back-off of TCP; see docs/guides/portblock.md'],
     ['syn 10, reset 10.01, syn 13', 'a fixed pause of 3 s'],
     ['syn 8, syn 9, syn 15', 'the back-off of TCP for a new connection'],
     ['again 6.6, syn 60', 'timeo=600 and retrans'],

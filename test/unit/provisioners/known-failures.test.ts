@@ -11,7 +11,7 @@ import { knownFailures } from '../../../provisioners/parts/known-failures.ts';
 import { galleryRun } from '../../fixtures/gallery.ts';
 import { nightWith, runsOf } from '../campaigns/nightly/regressions/night-of.ts';
 
-const page = readFileSync(new URL('../../../docs/results.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/reference/results.md', import.meta.url), 'utf8');
 const results = new Map(
   [...resultsIn(page)].filter(([key]) => stacks.some(({ name }) => key.startsWith(`${name}/`))),
 );
@@ -67,7 +67,7 @@ describe('the known failures of the built-in stacks', () => {
     expect(Object.keys(knownFailures)).to.have.members(stacks.map(({ name }) => name));
   });
 
-  it('are the cells that fail in docs/results.md, and those that fail by chance', () => {
+  it('are the cells that fail in docs/reference/results.md, and those that fail by chance', () => {
     const failsByChance = (key: string): boolean => listed.get(key)?.byChance === true;
     const failing = [...results]
       .filter(([key, text]) => text.startsWith('**fail**') || failsByChance(key))
@@ -75,7 +75,7 @@ describe('the known failures of the built-in stacks', () => {
     expect([...listed.keys()].sort()).to.deep.equal(failing.sort());
   });
 
-  it('lose as many writes as docs/results.md shows, within 20 %', () => {
+  it('lose as many writes as docs/reference/results.md shows, within 20 %', () => {
     for (const [key, text] of results) {
       // The page has no figures for a cell that is due to be measured.
       if (isDue(text)) continue;

@@ -135,10 +135,10 @@ const eventKinds = source('events/event-kinds')
     return `- **${group.split('\n')[0]}:** ${kinds.join(', ')}`;
   });
 
-describe('docs/record.md', () => {
+describe('docs/reference/record.md', () => {
   it('is what the schemas and their comments say (LAB_UPDATE_GOLDEN=1 writes it)', async () => {
-    const text = await expectGeneratedPage('record.md', 'Fields of results', import.meta.filename, [
-      'These are the fields of `record.json`, the index, `report.json`, `baseline.json` and `tuning.json`. [What the figures mean](measurement.md) defines them, and [Files and formats](files.md#records) has their units and versions.',
+    const text = await expectGeneratedPage('reference/record.md', 'Fields of results', import.meta.filename, [
+      'These are the fields of `record.json`, the index, `report.json`, `baseline.json` and `tuning.json`. [What the figures mean](../guides/reading-a-report.md) defines them, and [Files and formats](files.md#records) has their units and versions.',
       ...sectionsOf('RunRecord', RunRecord),
       '## Events',
       eventKinds.join('\n'),

@@ -53,7 +53,7 @@ export const coverageFindings = {
     reason: 'No scenario can run on these files.',
     remedy:
       'Follow the hint in the finding. Or, if Vagrant or a playbook can build the cluster, test its real ' +
-      "software with 'lab up ./Vagrantfile'; see docs/own-vagrant.md.",
+      "software with 'lab up ./Vagrantfile'; see docs/guides/own-vagrant.md.",
     exceptions: 'It is only a note, and the other findings still hold.',
   },
 } satisfies Record<string, Entry>;

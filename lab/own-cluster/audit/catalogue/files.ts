@@ -85,7 +85,8 @@ export const filesFindings = {
       'Some packaged agents and units have bugs that keep clients from connecting, make a planned move ' +
       'fail, or delay a takeover. If the twin corrects the bug or has another version, its runs do not ' +
       'show it.',
-    remedy: 'Each bug has its own remedy, which the finding gives. For portblock, see docs/portblock.md.',
+    remedy:
+      'Each bug has its own remedy, which the finding gives. For portblock, see docs/guides/portblock.md.',
     exceptions:
       'If the files do not show your release, lab assumes the one that the twin would run, and lowers the ' +
       "severity. 'lab collect' records the release.",

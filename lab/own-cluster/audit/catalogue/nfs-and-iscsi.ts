@@ -132,7 +132,7 @@ export const nfsAndIscsiFindings = {
       'The address starts before the export, and stops after it. Meanwhile, clients reach a server ' +
       'without the export, and get EACCES or ESTALE, even on a hard mount.',
     remedy:
-      'Start the address last, or keep port 2049 closed until the export is active, as docs/portblock.md ' +
+      'Start the address last, or keep port 2049 closed until the export is active, as docs/guides/portblock.md ' +
       'describes.',
     exceptions:
       'If another address of the service is safe, clients may use only that one, so this is only a note. ' +
@@ -154,7 +154,7 @@ export const nfsAndIscsiFindings = {
       'the LUN and get EIO, and their file systems can become read-only.',
     remedy:
       "Start the address last, or keep the target's port closed until all LUNs are active, as " +
-      'docs/portblock.md describes.',
+      'docs/guides/portblock.md describes.',
     exceptions:
       'If another address of the service is safe, clients may use only that one, so this is only a note. ' +
       'tgt adds and removes a LUN quickly, so most of its failovers go well, and it gets only a warning.',

@@ -79,8 +79,8 @@ describe('nightly.yaml', () => {
     expect(config.rules).to.deep.equal(defaultNight.config.rules);
   });
 
-  it('has an example whose cells all pass in docs/results.md, or are known failures', () => {
-    const results = resultsIn(readFileSync(`${docs}results.md`, 'utf8'));
+  it('has an example whose cells all pass in docs/reference/results.md, or are known failures', () => {
+    const results = resultsIn(readFileSync(`${docs}reference/results.md`, 'utf8'));
     const cells = cellsOf(example);
     expect(cells).to.have.length(2 * stacks.length);
     for (const planned of cells) {

@@ -115,7 +115,7 @@ describe('a scenario of the user’s own', function () {
         'heartbeat-sarge',
       ]);
       expect(stderr).to.match(
-        /not a valid scenario:\n {2}run: expected a function[^]*\nhint: docs\/own-scenarios\.md/,
+        /not a valid scenario:\n {2}run: expected a function[^]*\nhint: docs\/guides\/extending\.md/,
       );
       expect(code).to.equal(64);
     }));
@@ -131,8 +131,8 @@ describe('a scenario of the user’s own', function () {
       expect(code).to.equal(64);
     }));
 
-  it('stands in docs/own-scenarios.md as it is tested here', () => {
-    const page = readFileSync(new URL('../../../../docs/own-scenarios.md', import.meta.url), 'utf8');
+  it('stands in docs/guides/extending.md as it is tested here', () => {
+    const page = readFileSync(new URL('../../../../docs/guides/extending.md', import.meta.url), 'utf8');
     const shown = /```ts\n(import [^]*?)```/.exec(page)?.[1];
     expect(shown).to.equal(readFileSync(example, 'utf8'));
   });

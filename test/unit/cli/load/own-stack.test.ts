@@ -61,8 +61,8 @@ describe('a stack of the user’s own', function () {
   // The first import of the package loads all of it.
   this.timeout(60_000);
 
-  it('stands in docs/own-scenarios.md as it is tested here', () => {
-    const page = readFileSync(new URL('../../../../docs/own-scenarios.md', import.meta.url), 'utf8');
+  it('stands in docs/guides/extending.md as it is tested here', () => {
+    const page = readFileSync(new URL('../../../../docs/guides/extending.md', import.meta.url), 'utf8');
     expect(page).to.include(`\`\`\`ts\n${readFileSync(example, 'utf8')}\`\`\`\n`);
   });
 
