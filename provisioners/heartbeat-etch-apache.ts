@@ -19,6 +19,7 @@ import { heartbeat } from './parts/heartbeat/manager.ts';
 import { safeSettings } from './parts/heartbeat/safeguards.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 import { webClients } from './parts/web/web-clients.ts';
+import { stackTitles } from './stack-titles.ts';
 
 /**
  * Apache on DRBD, managed by heartbeat over a crossover cable: "Serveur Linux haute disponibilité" of 2007.
@@ -26,7 +27,7 @@ import { webClients } from './parts/web/web-clients.ts';
 export const heartbeatEtchApache: Stack = withPeriodEdition(
   stackOf({
     name: 'heartbeat-etch-apache',
-    title: 'Highly available Apache with DRBD, heartbeat (haresources) and alerts by mail',
+    title: stackTitles['heartbeat-etch-apache'],
     settings,
     recommended: safeSettings,
     validate,

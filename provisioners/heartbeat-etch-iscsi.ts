@@ -24,6 +24,7 @@ import { iscsiPort } from './parts/iscsi/iscsi-initiator.ts';
 import { showTarget, targetProblems } from './parts/iscsi/iscsi-target.ts';
 import { nfsdPart } from './parts/nfs/service.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
+import { stackTitles } from './stack-titles.ts';
 
 /** The iSCSI target counts as a part of the service only if haresources lists it. */
 const targetPart: ServicePart = {
@@ -42,7 +43,7 @@ const targetPart: ServicePart = {
 export const heartbeatEtchIscsi: Stack = withPeriodEdition(
   stackOf({
     name: 'heartbeat-etch-iscsi',
-    title: 'Highly available NFS and iSCSI on DRBD over LVM, with heartbeat (haresources) and bonded cards',
+    title: stackTitles['heartbeat-etch-iscsi'],
     settings,
     recommended: safeSettings,
     validate,

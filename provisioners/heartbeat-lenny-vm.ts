@@ -23,6 +23,7 @@ import { fsckReportPage, guestWebRoot } from './parts/vm/vm-guest.ts';
 import { consoleLog, parseConsoleLine } from './parts/vm/vm-host.ts';
 import { httpRequest, webClients } from './parts/web/web-clients.ts';
 import type { StoredAdvice } from '../lab/results/advice.ts';
+import { stackTitles } from './stack-titles.ts';
 
 const { vm, service: address, port } = layout;
 const diskImage = relativeToMount(guest.image, layout);
@@ -75,7 +76,7 @@ const vmHealth: HealthCheck = async (lab, { thorough, active, signal = new Abort
 export const heartbeatLennyVm: Stack = withPeriodEdition(
   stackOf({
     name: 'heartbeat-lenny-vm',
-    title: 'Redundant virtual machines with DRBD and heartbeat (haresources)',
+    title: stackTitles['heartbeat-lenny-vm'],
     settings,
     recommended: safeSettings,
     validate,

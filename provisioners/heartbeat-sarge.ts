@@ -15,12 +15,13 @@ import { heartbeat } from './parts/heartbeat/manager.ts';
 import { nfs4TimesOf } from './parts/nfs/nfs-client.ts';
 import { allowsReclaim, nfsService } from './parts/nfs/service.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
+import { stackTitles } from './stack-titles.ts';
 
 /** NFS on DRBD, moved by heartbeat: "Setting Up A Highly Available NFS Server" of 2006. */
 export const heartbeatSarge: Stack = withPeriodEdition(
   stackOf({
     name: 'heartbeat-sarge',
-    title: 'Highly available NFS with DRBD and heartbeat (haresources)',
+    title: stackTitles['heartbeat-sarge'],
     settings,
     recommended,
     validate,

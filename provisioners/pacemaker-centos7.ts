@@ -26,6 +26,7 @@ import { fences } from './parts/pacemaker/fencing.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
 import { detectMonitorBugCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
+import { stackTitles } from './stack-titles.ts';
 
 /**
  * The resync rate in MiB/s if none is configured, rounded down from the article's status output (1,720
@@ -35,7 +36,7 @@ const defaultResyncMib = 1.6;
 
 const stack = stackOf({
   name: 'pacemaker-centos7',
-  title: 'Highly available NFS with DRBD, Pacemaker and Corosync',
+  title: stackTitles['pacemaker-centos7'],
   settings,
   recommended,
   validate,

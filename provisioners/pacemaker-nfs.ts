@@ -12,6 +12,7 @@ import { allowsReclaim, exportPart, nfsService } from './parts/nfs/service.ts';
 import { fences } from './parts/pacemaker/fencing.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
 import { mountCommand } from './parts/pacemaker/nfs-cluster.ts';
+import { stackTitles } from './stack-titles.ts';
 
 /**
  * NFS on DRBD, moved by Pacemaker, with fencing: what LINBIT, SUSE and Red Hat recommend. It follows no
@@ -19,7 +20,7 @@ import { mountCommand } from './parts/pacemaker/nfs-cluster.ts';
  */
 export const pacemakerNfs: Stack = stackOf({
   name: 'pacemaker-nfs',
-  title: 'Highly available NFS with DRBD, Pacemaker and fencing, as experts recommend it',
+  title: stackTitles['pacemaker-nfs'],
   settings,
   validate,
   needs: (values) => (fences(values) ? [{ capability: 'fence', setting: 'fencing=host' }] : []),

@@ -2,7 +2,8 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { stacks } from '../../../lab/cli/registry/stacks.ts';
-import { describeRuns, stackRuns, type StackRuns } from '../../../lab/cli/commands/list.ts';
+import { stackTitles } from '../../../provisioners/stack-titles.ts';
+import { describeRuns, stackRuns, type StackRuns } from '../../../lab/cli/lists/stacks.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { summaryOf } from '../../../lab/results/summarise.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
@@ -58,6 +59,10 @@ describe('what is known of a stack from records', () => {
 describe('lab list stacks', () => {
   const told = async (folder: string): Promise<StackRuns[]> =>
     JSON.parse((await runLab(folder, ['list', 'stacks', '--json'])).stdout) as StackRuns[];
+
+  it('has the name and title of every stack without loading it', () => {
+    expect(Object.entries(stackTitles)).to.deep.equal(stacks.map(({ name, title }) => [name, title]));
+  });
 
   it('names every stack with its article and every edition with its platform, without a record too', () =>
     inFolder(async (folder) => {
