@@ -132,10 +132,10 @@ const linuxSuites = () => [
   ...withAllSuites(
     ['a tuning', suite('own-clusters', 'a tuning of')],
     ['every fault in a real cluster', suite('contract')],
-    ...['pacemaker-nfs', 'heartbeat-etch-iscsi'].map(stack),
+    stack('pacemaker-nfs'),
     ...(hasWindowsNode ? [windows] : []),
     ['commands on real machines', suite('e2e')],
-    ...(isComplete ? ['pacemaker-centos7', 'heartbeat-lenny-vm'].map(stack) : []),
+    ...(isComplete ? ['heartbeat-etch-iscsi', 'pacemaker-centos7', 'heartbeat-lenny-vm'].map(stack) : []),
     stack('heartbeat-etch-apache'),
     ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
     ['the packaged agents of Debian 12 and 13', suite('agents')],
