@@ -1,155 +1,126 @@
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
-import * as ts from 'typescript/ast';
-import { API } from 'typescript/sync';
 import { z } from 'zod';
 import { Baseline } from '../../../lab/results/nights/baseline.ts';
-import { RunRecord } from '../../../lab/results/record.ts';
+import { ClientResult, RunRecord, Samples } from '../../../lab/results/record.ts';
 import { RunSummary } from '../../../lab/results/run-summary.ts';
 import { Tuning } from '../../../lab/results/tuning.ts';
+import { recordOf } from '../../../lab/store/read-record.ts';
+import { recordFile, samplesFile, writeRecord } from '../../../lab/store/record-files.ts';
 import { NightDocument } from '../../../reports/night/json.ts';
-import { expectGeneratedPage } from '../generated-page.ts';
+import { formatted } from '../../formatted.ts';
+import { describedSchema, objectsIn, type Schema } from './described-schema.ts';
 
-const source = (name: string) =>
-  readFileSync(new URL(`../../../lab/results/${name}.ts`, import.meta.url), 'utf8');
+const docs = fileURLToPath(new URL('../../../docs/', import.meta.url));
+const results = fileURLToPath(new URL('../../../lab/results/', import.meta.url));
+const nightJson = fileURLToPath(new URL('../../../reports/night/json.ts', import.meta.url));
+const realRun = new URL('../../fixtures/gallery/weight-nopreempt.json.gz', import.meta.url);
 
-function declarationsIn(names: string[]): Map<string, ts.VariableDeclaration> {
-  using compiler = new API();
-  return new Map(
-    names
-      .flatMap((name) => [...compiler.createSourceFile(`${name}.ts`, source(name)).sourceFile.statements])
-      .filter(ts.isVariableStatement)
-      .flatMap(({ declarationList }) => [...declarationList.declarations])
-      .map((each) => [each.name.getText(), each]),
-  );
+/** `--json` prints the samples, and record.json has the name of their file. */
+const AnyRecord = RunRecord.extend({
+  clients: z.array(ClientResult.extend({ samples: z.union([Samples, z.literal(samplesFile)]) })),
+});
+
+const schemas = {
+  record: () => describedSchema(AnyRecord, 'RunRecord', join(results, 'record.ts')),
+  summary: () => describedSchema(RunSummary, 'RunSummary', join(results, 'run-summary.ts')),
+  night: () => describedSchema(NightDocument, 'NightDocument', nightJson),
+  baseline: () => describedSchema(Baseline, 'Baseline', join(results, 'nights/baseline.ts')),
+  tuning: () => describedSchema(Tuning, 'Tuning', join(results, 'tuning.ts')),
+};
+
+/** How many fields have no comment. Lower a figure when you add comments, and never raise it. */
+const undescribed: Record<string, number> = { record: 145, summary: 21, night: 72, baseline: 3, tuning: 117 };
+
+const fileOf = (name: string): string => join(docs, 'schemas', `${name}.schema.json`);
+const published = (name: string): object => JSON.parse(readFileSync(fileOf(name), 'utf8')) as object;
+
+async function expectCurrent(file: string, content: string): Promise<void> {
+  const text = await formatted(file, content);
+  if (process.env['LAB_UPDATE_GOLDEN'] === '1') writeFileSync(file, text);
+  expect(readFileSync(file, 'utf8')).to.equal(text);
 }
 
-/** The schemas give fields and types. Their source gives the comments. */
-const declarations = declarationsIn([
-  'record',
-  'events/timeline',
-  'events/fault-effects',
-  'cluster/twin-facts',
-  'advice',
-  'cluster/cluster-facts',
-  'cluster/inspection',
-  'run-summary',
-  'nights/baseline',
-  'tuning',
-  'nights/night',
-  'nights/judgement',
-  '../../reports/night/json',
-]);
-
-interface Schema {
-  type?: string;
-  const?: unknown;
-  enum?: unknown[];
-  anyOf?: Schema[];
-  items?: Schema;
-  required?: string[];
-  properties?: Record<string, Schema>;
-  additionalProperties?: Schema | false;
-}
-
-const commentOf = (node: ts.Node | undefined): string =>
-  (ts.getTextOfJSDocComment(node && ts.getJSDocCommentsAndTags(node)[0]?.comment) ?? '').replaceAll(
-    '\n',
-    ' ',
-  );
-
-/** Returns the first object in the source of a schema, or the name of the schema that it uses. */
-const shapeOf = (node: ts.Node): ts.ObjectLiteralExpression | ts.Identifier | undefined =>
-  ts.isObjectLiteralExpression(node) ||
-  (ts.isIdentifier(node) && declarations.has(node.text) && /^[A-Z]/.test(node.text))
-    ? node
-    : node.forEachChild(shapeOf);
-
-/** Returns the fields in the source of a schema, with those that it spreads into itself or extends. */
-function fieldsIn(node: ts.Node | undefined): ts.ObjectLiteralElementLike[] {
-  if (node === undefined) return [];
-  if (ts.isIdentifier(node)) return fieldsIn(declarations.get(node.text)?.initializer);
-  if (ts.isObjectLiteralExpression(node))
-    return node.properties.flatMap((each) =>
-      ts.isSpreadAssignment(each) ? fieldsIn(each.expression) : each,
-    );
-  if (ts.isPropertyAccessExpression(node)) return fieldsIn(node.expression);
-  return ts.isCallExpression(node) ? [node.expression, ...node.arguments].flatMap(fieldsIn) : [];
-}
-
-function objectIn(schema: Schema): Schema | undefined {
-  if (schema.properties) return schema;
-  const inner = schema.items ?? schema.anyOf?.[0] ?? schema.additionalProperties;
-  return inner ? objectIn(inner) : undefined;
-}
-
-function typeOf(schema: Schema, object: string): string {
-  const values = 'const' in schema ? [schema.const] : schema.enum;
-  if (values) return values.map((value) => `\`${String(value)}\``).join(', ');
-  if (schema.anyOf) return schema.anyOf.map((each) => typeOf(each, object)).join(' or ');
-  if (schema.items) return `list of ${typeOf(schema.items, object)}`;
-  if (schema.additionalProperties) return `map of ${typeOf(schema.additionalProperties, object)}`;
-  return schema.properties ? object : [schema.type].flat().join(' or ');
-}
-
-/** Returns a line for each field, and adds the schemas that they name to `named`. */
-function fieldLines(
-  { properties = {}, required = [] }: Schema,
-  shape: ts.Node | undefined,
-  named: Map<string, Schema>,
-): string[] {
-  const written = fieldsIn(shape);
-  return Object.entries(properties).flatMap(([name, schema]) => {
-    const field = written.find((each) => 'name' in each && each.name.getText() === name);
-    const [object, inner, comment] = [objectIn(schema), field && shapeOf(field), commentOf(field)];
-    const link = inner && ts.isIdentifier(inner) && inner.text;
-    if (object && link) named.set(link, object);
-    const type = typeOf(schema, link ? `[${link}](#${link.toLowerCase()})` : 'object');
-    return [
-      `- \`${name}\` (${type}${required.includes(name) ? '' : '; optional'})${comment && `: ${comment}`}`,
-      ...(object && !link ? fieldLines(object, inner, named).map((line) => `  ${line}`) : []),
-    ];
+/** Returns the paths of the fields that have no description, neither of their own nor of their type. */
+function undescribedIn(schema: Schema, path = ''): string[] {
+  const fields = objectsIn(schema).flatMap(({ properties = {} }) => Object.entries(properties));
+  return fields.flatMap(([name, field]) => {
+    const isDescribed = [field, ...objectsIn(field)].some(({ description }) => description !== undefined);
+    return [...(isDescribed ? [] : [`${path}.${name}`]), ...undescribedIn(field, `${path}.${name}`)];
   });
 }
 
-function sectionsOf(root: string, schema: z.ZodType, describedElsewhere?: string): string[] {
-  const named = new Map([[root, z.toJSONSchema(schema) as Schema]]);
-  const parts = [];
-  // The map grows meanwhile.
-  for (const [name, object] of named) {
-    if (name === describedElsewhere) continue;
-    const declaration = declarations.get(name);
-    const fields = fieldLines(object, declaration?.initializer, named);
-    parts.push(`${name === root ? '##' : '###'} ${name}`, commentOf(declaration), fields.join('\n'));
+describe('the schemas in docs/schemas', () => {
+  for (const [name, schema] of Object.entries(schemas)) {
+    it(`have the fields and comments of today's ${name} (LAB_UPDATE_GOLDEN=1 writes them)`, () =>
+      expectCurrent(fileOf(name), JSON.stringify(schema())));
+
+    it(`lose no description of the ${name}, and gain no field without one`, () => {
+      const paths = undescribedIn(published(name));
+      expect(paths.length, paths.join(' ')).to.be.at.most(undescribed[name] ?? 0);
+    });
   }
-  return parts;
-}
 
-const eventKinds = source('events/event-kinds')
-  .split(/^ {2}\/\/ /m)
-  .slice(1)
-  .map((group) => {
-    const kinds = [...group.matchAll(/\| '([a-z-]+)';?(?: \/\/ (.*))?/g)].map(
-      ([, kind, note]) => `\`${kind}\`${note ? ` (${note})` : ''}`,
-    );
-    return `- **${group.split('\n')[0]}:** ${kinds.join(', ')}`;
+  it('accept a real record, as it is printed and as it is stored, and refuse a wrong one', async () => {
+    const json = JSON.parse(gunzipSync(readFileSync(realRun)).toString()) as { record: unknown };
+    const record = recordOf(json.record, 'the gallery');
+    const folder = mkdtempSync(join(tmpdir(), 'record-'));
+    await writeRecord(folder, record);
+    const schema = z.fromJSONSchema(published('record') as z.core.JSONSchema.JSONSchema);
+    schema.parse(record);
+    schema.parse(JSON.parse(readFileSync(join(folder, recordFile), 'utf8')));
+    expect(schema.safeParse({ ...record, verdict: 'fine' }).success).to.equal(false);
+    expect(schema.safeParse({ ...record, unheardOf: 1 }).success).to.equal(false);
   });
+});
+
+describe('the descriptions of a schema', () => {
+  let file: string;
+  before(() => {
+    const folder = mkdtempSync(join(tmpdir(), 'schema-'));
+    file = join(folder, 'run.ts');
+    writeFileSync(join(folder, 'times.ts'), 'export const times = {\n/** Its start. */\nfromMs: z.int() };');
+    writeFileSync(
+      file,
+      `import { times } from './times.ts';
+      const Run = z.object({ stalls: z.array(z.object({ ...times, toMs: z.int() })) });`,
+    );
+  });
+
+  it('follow imports and spreads, and show which fields have none', () => {
+    const Run = z.object({ stalls: z.array(z.object({ fromMs: z.int(), toMs: z.int() })) });
+    const schema = describedSchema(Run, 'Run', file);
+    expect(schema).to.have.nested.property(
+      'properties.stalls.items.properties.fromMs.description',
+      'Its start.',
+    );
+    expect(undescribedIn(schema)).to.deep.equal(['.stalls', '.stalls.toMs']);
+  });
+
+  it('are refused if the source lacks a field', () => {
+    expect(() => describedSchema(z.object({ gone: z.int() }), 'Run', file)).to.throw('the field gone');
+  });
+});
 
 describe('docs/reference/record.md', () => {
-  it('is what the schemas and their comments say (LAB_UPDATE_GOLDEN=1 writes it)', async () => {
-    const text = await expectGeneratedPage('reference/record.md', 'Fields of results', import.meta.filename, [
-      'These are the fields of `record.json`, the index, `report.json`, `baseline.json` and `tuning.json`. [What the figures mean](../guides/reading-a-report.md) defines them, and [Files and formats](files.md#records) has their units and versions.',
-      ...sectionsOf('RunRecord', RunRecord),
-      '## Events',
-      eventKinds.join('\n'),
-      ...sectionsOf('RunSummary', RunSummary),
-      ...sectionsOf('NightDocument', NightDocument, 'RunSummary'),
-      ...sectionsOf('Baseline', Baseline),
-      ...sectionsOf('Tuning', Tuning, 'CheckResult'),
-    ]);
-    expect(text)
-      .to.contain('- `governedBy` (string; optional): The setting that governs')
-      .and.contain('  - `identical` (boolean)')
-      .and.contain('`vm-stopped`');
+  it('ends with the kinds of event (LAB_UPDATE_GOLDEN=1 writes them)', async () => {
+    const groups = readFileSync(join(results, 'events/event-kinds.ts'), 'utf8')
+      .split(/^ {2}\/\/ /m)
+      .slice(1)
+      .map((group) => {
+        const kinds = [...group.matchAll(/\| '([a-z-]+)';?(?: \/\/ (.*))?/g)].map(
+          ([, kind, note]) => `\`${kind}\`${note ? ` (${note})` : ''}`,
+        );
+        return `- **${group.split('\n')[0]}:** ${kinds.join(', ')}`;
+      });
+    expect(groups.join()).to.contain('`vm-stopped`');
+    const page = join(docs, 'reference', 'record.md');
+    const note = '<!-- The list below is generated from lab/results/events/event-kinds.ts. -->';
+    const [introduction = ''] = readFileSync(page, 'utf8').split(note);
+    await expectCurrent(page, `${introduction}${note}\n\n${groups.join('\n')}`);
   });
 });
