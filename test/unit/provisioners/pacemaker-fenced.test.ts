@@ -6,7 +6,7 @@ import { keepsTheContract } from './every-stack.ts';
 
 keepsTheContract(pacemakerFenced);
 
-describe('pacemaker-fenced, the example of CONTRIBUTING', () => {
+describe('pacemaker-fenced, the example of docs/guides/own-stack.md', () => {
   const text = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 
   it('differs from its relative in four defaults', () => {
@@ -17,10 +17,10 @@ describe('pacemaker-fenced, the example of CONTRIBUTING', () => {
     expect(JSON.stringify(plan.sections)).to.contain('-o hard,vers=3');
   });
 
-  it('stands there as it is here, but for the folder', () => {
+  it("stands there as it is here, but with the import and export of a user's file", () => {
     const file = text('test/fixtures/pacemaker-fenced.ts')
-      .replaceAll("'../../provisioners/", "'./")
-      .replaceAll("'../../lab/", "'../lab/");
-    expect(text('CONTRIBUTING.md')).to.contain(`\`\`\`ts\n${file}\`\`\``);
+      .replace(/(?:import .*\n)+/, "import { pacemakerCentos7, variantOf } from 'failover-lab';\n")
+      .replace('const pacemakerFenced', 'const stack');
+    expect(text('docs/guides/own-stack.md')).to.contain(`\`\`\`ts\n${file}\`\`\``);
   });
 });
