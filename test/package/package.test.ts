@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { execa } from 'execa';
+import { linksOutside } from '../markdown-links.ts';
 
 const checkout = fileURLToPath(new URL('../../', import.meta.url));
 const ownScenario = join(checkout, 'test/fixtures/own-scenarios/standby-reset.ts');
@@ -42,6 +43,15 @@ function superfluous(files: readonly string[]): string[] {
     (file) =>
       /^(test|bench|node_modules|\.)|\.test\.|\.tsbuildinfo$|\.log$/.test(file) || /(?<!\.d)\.ts$/.test(file),
   );
+}
+
+/** Returns the links in the pages of a package that lead to none of its files. */
+function brokenLinks(files: string[]): string[] {
+  return files
+    .filter((file) => file.endsWith('.md'))
+    .flatMap((page) =>
+      linksOutside(files, page, readFileSync(join(checkout, page), 'utf8')).map((link) => `${page}: ${link}`),
+    );
 }
 
 describe('the package', function () {
@@ -116,6 +126,7 @@ describe('the package', function () {
       superfluous(['test/all.js', 'dist/lab/x.ts', 'dist/lab/x.d.ts', 'dist/lab/x.test.js']),
     ).to.have.length(3);
     await copyFile(join(folder, packed.filename), join(folder, 'lab.tgz'));
+    expect(brokenLinks(files), 'links to files that the package lacks').to.deep.equal([]);
   });
 
   it('works after an installation from npm pack, with types', async () => {

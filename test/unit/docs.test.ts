@@ -11,6 +11,7 @@ import { fabricSockets, machineSockets, nicSocket, nodeFiles } from '../../lab/p
 import { messageOf } from '../../lab/util/errors.ts';
 import { accepted } from './cli/accepted.ts';
 import { formatted } from '../formatted.ts';
+import { linkedFiles, linksOutside } from '../markdown-links.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const pages = [
@@ -20,13 +21,6 @@ const pages = [
 
 function read(page: string): string {
   return readFileSync(join(root, page), 'utf8');
-}
-
-/** Targets of links that are files here: no address, no anchor of the same page. */
-function linkedFiles(markdown: string): string[] {
-  return [...markdown.matchAll(/\]\(([^)#\s]+)(?:#[^)]*)?\)/g)]
-    .map(([, target = '']) => target)
-    .filter((target) => !/^[a-z]+:/.test(target));
 }
 
 /** Links to a heading of this page or another one. */
@@ -188,8 +182,13 @@ describe('the documentation', () => {
     );
   });
 
-  it('names only functions and fields that exist in CONTRIBUTING.md', () => {
-    const named = namedIdentifiers(read('CONTRIBUTING.md'));
+  it('names only functions and fields that exist in the pages for developers', () => {
+    const aboutCode = [
+      'CONTRIBUTING.md',
+      'docs/guides/own-stack.md',
+      ...globSync('docs/dev/*.md', { cwd: root }),
+    ];
+    const named = aboutCode.flatMap((page) => namedIdentifiers(read(page)));
     const words = wordsOfSources();
     expect(named).to.include('stackOf');
     expect(named.filter((name) => !words.has(name))).to.deep.equal([]);
@@ -220,6 +219,14 @@ describe('the readers of the documentation', () => {
   it('find a link to a file, and leave addresses and anchors alone', () => {
     const text = '[a](gone.md) [b](docs/also-gone.md#part) [c](https://example.org/x.md) [d](#here)';
     expect(linkedFiles(text)).to.deep.equal(['gone.md', 'docs/also-gone.md']);
+  });
+
+  it('find a link that leaves the package', () => {
+    const text = '[a](b.md) [c](../examples/sbd) [d](../examples/sb) [e](../lab/scenario.ts)';
+    expect(linksOutside(['docs/b.md', 'examples/sbd/crm.txt'], 'docs/a.md', text)).to.deep.equal([
+      '../examples/sb',
+      '../lab/scenario.ts',
+    ]);
   });
 
   it('find code outside a block', () => {
