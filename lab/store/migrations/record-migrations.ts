@@ -8,6 +8,36 @@ import { withGuessedFacts } from './older-facts.ts';
 import { withGapsStated } from './older-gaps.ts';
 import { OlderRecord } from './older-record.ts';
 
+/*
+ * What each version of the record has added:
+ *
+ *  2: `blow` (how long `lab` waited before the first fault), `load` (how busy the host was), `prediction`,
+ *     `shorten` (advice), `budget.terms[].phases`
+ *  3: `locks`, `mac` (MAC addresses in ARP frames); ARP and traffic as evidence in `tenures` (when each
+ *     server was active)
+ *  4: `load.others` (CPU time of other programs)
+ *  5: `cutOff`, which marks a replica that is not UpToDate
+ *  6: `lab` (name and provisioning time)
+ *  7: `twin` (facts about your own cluster)
+ *  8: `missing` (the lost writes), `health[].problem`, `tenures[].uncertaintyMs`, `unseenLoss`
+ *  9: `clients[].service`, `stalls[].budget`, `twin.sharedDisk`
+ * 10: `logs`; further fields of events, phases, clients and checks; `twin.findings`
+ * 11: `twin.statements` (lines of your files), `events[].value` (e.g. of a node attribute)
+ * 12: `applications` (own client and load), `twin.noDisk`
+ * 13: `cluster` (what an explanation must know about it), `inspections`, `rerun`, `phases[].cause`,
+ *     `twin.definitions`
+ * 14: `measurement` (what only `lab measure` knows)
+ * 15: the state of the fault command, HTTP statuses, and `notKnown` of inspections
+ * 16: `effects` of faults and of their events
+ * 17: `restsOn` (what a verdict on a twin rests on), `twin.timers`, `twin.standIns[].reliances`
+ * 18: `effects.direction` of a one-way fault; `measurement.rpoSeconds`, `path` and `table` of targets, and
+ *     your own client among `clients`; `healthyLogs`; more topics of `inspections`
+ * 19: `measurement.cutShortBy`; `database` of targets (which servers answered, and their roles), and the
+ *     schema in `table`
+ * 20: these fields are always there: `clients[].workload`, `notKnown`, `twin.timers`, `twin.statements` and
+ *     `twin.definitions`
+ */
+
 const Versioned = z.looseObject({ schema: z.int().min(1).lt(recordSchema) });
 
 /**
@@ -45,7 +75,6 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
 /**
  * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are null or
  * absent, which means "not observed". Any other input is returned unchanged.
- * docs/reference/files.md lists what each version has added.
  */
 function withNewerFields(json: unknown): unknown {
   const old = Versioned.safeParse(json).data;
