@@ -29,17 +29,28 @@ const signs = [
   },
 ];
 
+function noteOnMissing(names: string[]): string[] {
+  if (names.length === 0) return [];
+  const list = names.map((name) => `\`${name}\``).join(', ');
+  return [
+    `These scenarios have no row, because they do not apply to these stacks or are not measured yet:\n  ${list}.`,
+  ];
+}
+
 /** Replaces the last section of the page with tables of these results. */
 export async function writeResults(page: string, results: Results): Promise<void> {
   const names = scenarios.map(({ name }) => name);
   const stacksTable = resultsTable(results, builtIn, names);
   const examplesTable = resultsTable(results, examples, names);
   const legend = signs.filter(({ sign }) => (stacksTable + examplesTable).includes(sign));
+  const withoutRow = names.filter((name) => !(stacksTable + examplesTable).includes(`| \`${name}\` |`));
   const [otherSections = ''] = readFileSync(page, 'utf8').split(heading);
   const text = [
     otherSections + heading,
     introduction,
-    legend.map(({ meaning }) => `- ${meaning}`).join('\n'),
+    [...legend.map(({ meaning }) => meaning), ...noteOnMissing(withoutRow)]
+      .map((line) => `- ${line}`)
+      .join('\n'),
     stacksTable,
     'The next table covers the [examples](../guides/own-cluster.md#examples). For `two-services`, it has the longer stall of the two.',
     examplesTable,
