@@ -8,7 +8,7 @@ import { parseRecord } from '../test/fixtures/kept-records.ts';
 import { renderHtml } from '../reports/run/html.ts';
 import type { BenchRow } from './row.ts';
 
-const source = join(import.meta.dirname, '../test/fixtures/records/schema-8-hard-halt.json.gz');
+const source = join(import.meta.dirname, '../test/fixtures/manual/hard-halt.json.gz');
 const picture = join(import.meta.dirname, '../docs/pictures/report.png');
 
 /** Draws the picture of the README from the record of a real run. It needs Chromium. */

@@ -105,7 +105,7 @@ describe('the examples for CI', () => {
     const page =
       readFileSync('docs/guides/nightly.md', 'utf8') + readFileSync('docs/reference/platforms.md', 'utf8');
     for (const file of Object.keys(examples)) {
-      expect(page, file).to.contain(`](ci/${file})`);
+      expect(page, file).to.contain(`](../ci/${file})`);
       expect(read(file), file).not.to.match(/secrets\.|password|token|credentials/i);
     }
   });

@@ -23,7 +23,7 @@ export const examples: Examples = [
   ['lab up heartbeat-sarge --set deadtime=6', 'with a shorter deadtime'],
   ['lab up ./my-cluster', 'the twin of your own cluster, see docs/guides/own-cluster.md'],
   ['lab up ./Vagrantfile', 'your own Vagrant project, see docs/guides/own-vagrant.md'],
-  ['lab up ./my-stack.ts', 'your own stack, see docs/guides/extending.md'],
+  ['lab up ./my-stack.ts', 'your own stack, see docs/guides/own-stack.md'],
   ['lab up heartbeat-sarge --name second', 'a second cluster next to the first one'],
 ];
 

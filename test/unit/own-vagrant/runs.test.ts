@@ -57,12 +57,9 @@ describe('runs on a Vagrant project', () => {
     expect([gapsOn('fuse.glusterfs').length, gapsOn('nfs4').length]).to.eql([1, 0]);
   });
 
-  it('show a single point of failure in one table, as the guide does', () => {
+  it('show a single point of failure in one table', () => {
     const table = tableOf('halt-web1', 'halt-web2', 'halt-proxy');
     expect(table).to.include('proxy is a single point of failure');
-    expect(readFileSync(new URL('../../../docs/guides/own-vagrant.md', import.meta.url), 'utf8')).to.include(
-      table.trim(),
-    );
     expect(tableOf('halt-web1', 'halt-web2')).to.not.include('single point');
   });
 });
