@@ -47,8 +47,10 @@ import { splitBrain } from '../../../scenarios/split-brain.ts';
 import { staleStandby } from '../../../scenarios/stale-standby.ts';
 import { standbyDiskStall } from '../../../scenarios/standby-disk-stall.ts';
 import { standbyLoss } from '../../../scenarios/standby-loss.ts';
-import { named } from '../../util/input/did-you-mean.ts';
+import { UsageError, inQuotes } from '../../util/errors.ts';
+import { named, nearest } from '../../util/input/did-you-mean.ts';
 import type { Scenario } from '../../scenario.ts';
+import { scenariosByFault } from './scenarios-by-fault.ts';
 
 export const scenarios: readonly Scenario[] = [
   hardHalt,
@@ -102,7 +104,15 @@ export const scenarios: readonly Scenario[] = [
   secondFailure,
 ];
 
-/** @throws UsageError for an unknown name, suggesting similar names */
+/** @throws UsageError for an unknown name, suggesting similar names, and the scenarios of a fault of that name */
 export function scenarioNamed(name: string): Scenario {
-  return named('scenario', name, scenarios);
+  const injecting = scenariosByFault.get(name);
+  if (injecting === undefined) return named('scenario', name, scenarios);
+  const others = scenarios.map((each) => each.name).filter((each) => !injecting.includes(each));
+  const similar = nearest(name, others);
+  const ofFault = `${name} is a fault; it is injected by ${injecting.join(', ')}`;
+  throw new UsageError(
+    `unknown scenario ${inQuotes(name)}`,
+    similar.length === 0 ? ofFault : `${ofFault}; similar names: ${similar.join(', ')}`,
+  );
 }

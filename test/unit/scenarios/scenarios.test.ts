@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { scenarios as allScenarios } from '../../../lab/cli/registry/scenarios.ts';
+import { scenariosByFault } from '../../../lab/cli/registry/scenarios-by-fault.ts';
 import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -185,6 +186,19 @@ describe('the steps of every scenario', () => {
     const file = new URL('../../golden/scenarios.txt', import.meta.url);
     if (process.env['LAB_UPDATE_GOLDEN'] === '1') writeFileSync(file, steps.join('\n'));
     expect(steps.join('\n')).to.equal(readFileSync(file, 'utf8'));
+  });
+
+  it('inject the faults for which they are suggested', async () => {
+    const injecting = new Map<string, Set<string>>();
+    for (const scenario of scenarios) {
+      const { stage, calls } = stageFor(scenario);
+      await scenario.run(stage);
+      for (const [verb, fault = ''] of calls.map((call) => call.split(' ')))
+        if (verb === 'inject') injecting.getOrInsert(fault, new Set()).add(scenario.name);
+    }
+    for (const { name } of allScenarios) injecting.delete(name);
+    const suggested = [...scenariosByFault].map(([fault, names]) => [fault, new Set(names)] as const);
+    expect(new Map(suggested)).to.deep.equal(injecting);
   });
 
   for (const name of ['standby-loss', 'standby-disk-stall', 'large-frames'])
