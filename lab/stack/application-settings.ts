@@ -140,3 +140,13 @@ export function spelledAsSetting(stack: Pick<Stack, 'settings'>, typed: string):
   const alike = allSettingsOf(stack).filter(({ name }) => letters(name) === letters(typed));
   return alike.length === 1 ? (alike[0]?.name ?? typed) : typed;
 }
+
+/** Applies `spelledAsSetting` to the names of the values of --set. */
+export function spelledAsSettings(
+  stack: Pick<Stack, 'settings'>,
+  typed: Readonly<Record<string, string>>,
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(typed).map(([name, value]) => [spelledAsSetting(stack, name), value]),
+  );
+}

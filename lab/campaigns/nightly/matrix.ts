@@ -1,5 +1,10 @@
 import { hostArch } from '../../machines/host/architecture.ts';
-import { allSettingsOf, whyNoLoad } from '../../stack/application-settings.ts';
+import {
+  allSettingsOf,
+  spelledAsSetting,
+  spelledAsSettings,
+  whyNoLoad,
+} from '../../stack/application-settings.ts';
 import { ensureRunsOnArch } from '../../stack/arm-support.ts';
 import { ensureProviderSupports, whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError, LabError, UsageError, inQuotes } from '../../util/errors.ts';
@@ -192,7 +197,10 @@ function refuseUnusedSettings(
   };
   for (const { path } of flattenSettings(config.settings ?? {}))
     ensureKnown(path.join('.'), lineOf(['settings', ...path]), [...chosen, ...inFile]);
-  for (const name of Object.keys(choice.set ?? {})) ensureKnown(name, '--set', chosen);
+  for (const name of Object.keys(choice.set ?? {})) {
+    const spellings = chosen.map(({ stack }) => spelledAsSetting(stack, name));
+    ensureKnown(spellings.find((each) => each !== name) ?? name, '--set', chosen);
+  }
 }
 
 /**
@@ -205,7 +213,8 @@ function settingsOf(
   { entry, stack, at }: Variant,
 ): VariantSettings {
   const stackHas = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
-  const fromCli = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => stackHas(name)));
+  const given = Object.entries(spelledAsSettings(stack, choice.set ?? {}));
+  const fromCli = Object.fromEntries(given.filter(([name]) => stackHas(name)));
   const inLabYaml = defaultStack?.name === stack.name ? defaultStack : undefined;
   const overrides = {
     ...(inLabYaml && checkedSettings(stack, inLabYaml.settings, inLabYaml.lineOf, ['settings'])),

@@ -8,7 +8,7 @@ import { counted } from '../../util/text/counted.ts';
 import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
-import { outOption } from '../options.ts';
+import { outOption, previewOption } from '../options.ts';
 import { print, printJson, printResult, table, printNote } from '../output.ts';
 
 export const baselineActions = ['show', 'accept', 'reset'] as const;
@@ -39,9 +39,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       'the night to accept (default: the newest), or the cell to show or reset (default: all)',
     )
     .option('--yes', 'confirm the reset')
+    .addOption(previewOption)
     .addOption(outOption)
     .action(async (action, name, _options, command) => {
       const options = command.optsWithGlobals();
+      if (options.dryRun === true && action === 'accept')
+        throw new UsageError('--dry-run cannot be used with accept', "'lab report --night' shows the night");
       const folder = resolve(context.cwd, options.out);
       if (!existsSync(folder))
         throw new UsageError(`there is no folder ${folder}`, 'name the results directory with --out');

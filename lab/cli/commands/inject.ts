@@ -33,7 +33,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .argument('<fault>', 'what to break (see: lab list faults)')
     .argument('<node>', 'node to break it on, e.g. nfs01')
     .argument('[name=value...]', 'options of the fault')
-    .option('--for <time>', 'heal the fault after this many seconds (Ctrl-C heals it at once)')
+    .option('--for <time>', 'heal the fault after this time, e.g. 30s or 1m (Ctrl-C heals it at once)')
     .action(async (name, node, words, _options, command) => {
       const options = command.optsWithGlobals();
       const faultType = faultNamed(name);

@@ -32,7 +32,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .description(
       'Start a cluster. The first start builds it, which takes minutes; later ones restore a snapshot in seconds.',
     )
-    .option('--check', 'validate your stack file without starting anything')
+    .option('--dry-run, --check', 'validate your stack file without starting anything')
     .option('--fresh', 'build the cluster again instead of restoring its snapshot')
     .action(async (stackName, _options, command) => {
       const options = command.optsWithGlobals();

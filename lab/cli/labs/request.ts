@@ -22,7 +22,7 @@ import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { blueprintOf, editions, ensureEditionRuns } from '../../stack/editions.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
-import { allSettingsOf, isPerRun, spelledAsSetting } from '../../stack/application-settings.ts';
+import { allSettingsOf, isPerRun, spelledAsSettings } from '../../stack/application-settings.ts';
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Blueprint, Settings } from '../../stack.ts';
 import { configFile, providerSettings, readConfig, askedProvider, type LabConfig } from './config.ts';
@@ -345,14 +345,12 @@ function givenSettingsOf(
   const recorded = Object.entries(asked.recorded ?? {}).filter(([name]) =>
     allSettingsOf(stack).some((each) => each.name === name),
   );
-  const set = Object.entries(assignments(asked.set ?? [])).map(
-    ([name, value]) => [spelledAsSetting(stack, name), value] as const,
-  );
+  const set = spelledAsSettings(stack, assignments(asked.set ?? []));
   return {
     ...configured,
     ...Object.fromEntries(recorded),
     // The record of a project also has the timers that lab has found in it.
-    ...(stack.project && asked.recorded ? {} : Object.fromEntries(set)),
+    ...(stack.project && asked.recorded ? {} : set),
     ...clientAndLoadSettings(asked),
   };
 }

@@ -8,7 +8,11 @@ import { parseMachines } from '../../real-cluster/targets.ts';
 import { longestMeasurementMs } from '../../real-cluster/when-to-end.ts';
 import { commandSettings, withCommands } from '../../results/command-settings.ts';
 import type { Settings } from '../../stack.ts';
-import { applicationSettings, unusedSettingMessages } from '../../stack/application-settings.ts';
+import {
+  applicationSettings,
+  spelledAsSettings,
+  unusedSettingMessages,
+} from '../../stack/application-settings.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { idOf } from '../../util/files/private-commands.ts';
 import { withId } from '../../util/text/hidden-id.ts';
@@ -144,7 +148,8 @@ const knownSettings = [
 ];
 
 function givenSettings({ set = [], client }: MeasureOptions): Record<string, string> {
-  return { ...assignments(set), ...clientAndLoadSettings({ client }) };
+  const given = spelledAsSettings({ settings: [writeIntervalSetting] }, assignments(set));
+  return { ...given, ...clientAndLoadSettings({ client }) };
 }
 
 function defaultsFor(targets: readonly Target[]): Record<string, string> {

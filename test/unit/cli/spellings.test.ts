@@ -15,6 +15,8 @@ describe('what people type', function () {
     ['scenario hard-halt --dry-run --max-stall 15s', 'scenario hard-halt --check --max-stall 15'],
     ['prune --images --dry-run', 'prune --images'],
     ['plan heartbeat-sarge --set auto_failback=off', 'plan heartbeat-sarge --set autoFailback=off'],
+    ['up heartbeat-sarge --dry-run', 'up heartbeat-sarge --check'],
+    ['baseline reset --out . --dry-run', 'baseline reset --out .'],
   ];
 
   for (const [typed, documented] of pairs)
@@ -31,6 +33,30 @@ describe('what people type', function () {
       expect([code, stderr]).to.satisfy(
         ([status, text]: [number, string]) => status === 64 && text.includes('cannot be used with'),
       );
+    }));
+
+  it('never accepts a night with --dry-run', () =>
+    inFolder(async (folder) => {
+      const { stderr } = await runLab(folder, ['baseline', 'accept', '--out', '.', '--dry-run']);
+      expect(stderr).to.include('--dry-run cannot be used with accept');
+    }));
+
+  it('reads the settings of a measurement in any spelling, but takes none of a cluster', () =>
+    inFolder(async (folder) => {
+      const errorOf = async (setting: string) =>
+        (await runLab(folder, ['measure', '.', '--set', setting])).stderr;
+      expect(await errorOf('probe.interval_ms=soon')).to.include("probe.intervalMs='soon'");
+      expect(await errorOf('auto_failback=off')).to.include("lab measure has no setting 'auto_failback'");
+    }));
+
+  it('suggests the scenarios that inject a fault, besides those with a similar name', () =>
+    inFolder(async (folder) => {
+      const hintFor = async (name: string) =>
+        (await runLab(folder, ['scenario', name])).stderr.split('hint: ')[1];
+      expect(await hintFor('link-cut')).to.equal(
+        'link-cut is a fault; it is injected by service-cable-cut, link-flap; similar names: one-link-cut, cluster-link-cut\n',
+      );
+      expect(await hintFor('link-cu')).to.match(/^did you mean /);
     }));
 
   it('shows the steps of a scenario as it has read them', () =>
