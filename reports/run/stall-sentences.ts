@@ -148,7 +148,8 @@ function longestPhaseClause({ divided, seconds }: Outage): string {
   const [name = 'write', parts = []] = highest(byPhase, ([, each]) => secondsOf(each)) ?? [];
   if (['write', 'trouble', 'unexplained'].includes(name)) return '';
   const share = secondsOf(parts) > seconds / 2 ? 'most of it' : 'the longest part';
-  const setting = parts[0]?.phaseClaim?.setting;
+  // A remark after the timer, such as one on portblock, is for the table of phases. Here it would read as advice.
+  const setting = parts[0]?.phaseClaim?.setting?.split('; ')[0];
   return `; ${share} is the phase “${phaseLabel(name)}”${setting === undefined ? '' : `, which depends on ${setting}`}`;
 }
 

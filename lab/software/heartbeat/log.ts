@@ -60,6 +60,8 @@ export const heartbeatWording = {
   noise: [
     /No pkts missing|: 1 lost packet|Logging daemon is disabled|Core dumps could be lost|Consider setting/,
     /No STONITH device|disks are not protected|\bMSG[[:]|Generic error$/,
+    // Every clean stop ends the helper processes with SIGTERM.
+    /\binfo: killing HB[A-Z]+ process \d+ with signal 15$/,
   ],
   firstStart: /^logd|Consider setting|No Previous generation/,
 } satisfies Wording;
