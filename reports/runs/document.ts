@@ -15,7 +15,15 @@ import { summariseRepeats } from '../repeats/repeats.ts';
 import { gainInFigures, setOptions } from '../run/advice-words.ts';
 import { changeTable } from '../run/sections/advice.ts';
 import { shownVerdict } from '../run/verdict.ts';
-import { reasonsOf, runsSentence, stallsOf, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
+import {
+  reasonsOf,
+  runsSentence,
+  stackNamer,
+  stallsOf,
+  stallText,
+  worstVerdict,
+  type ListedRun,
+} from './listed-run.ts';
 
 const style = `
 @media (min-width:46rem){.stalls td:last-child{width:55%}}
@@ -38,9 +46,10 @@ const maxRuns = 500;
 
 export function renderRunsMarkdown(runs: readonly ListedRun[], missing = 0): string {
   const notPassed = runs.filter(({ record }) => shownVerdict(record) !== 'pass').slice(0, maxRuns);
+  const stackOf = stackNamer(runs);
   const reasons = notPassed.map(({ record }) => ({
     id: record.id,
-    title: `${record.scenario} on ${record.stack}`,
+    title: `${record.scenario} on ${stackOf(record)}`,
     content: list(reasonsOf(record)),
   }));
   return markdownText([
@@ -64,9 +73,10 @@ const longestStallOf = ({ record }: ListedRun) => worstOf(stallsOf(record));
 /** A row for each run. On a page, it has a bar for the longest stall, and the reasons if the run did not pass. */
 function runSection(runs: readonly ListedRun[]): Content {
   const longest = Math.max(...runs.map((run) => longestStallOf(run)?.stallSeconds ?? 0), 0.001);
+  const stackOf = stackNamer(runs);
   const runLink = (run: ListedRun): Text => [
     fileLink(run.page, `${count(runs.indexOf(run) + 1)} ${run.record.scenario}`),
-    ` on ${run.record.stack}`,
+    ` on ${stackOf(run.record)}`,
   ];
   const stallCell = (run: ListedRun): Text => {
     const stall = longestStallOf(run);
@@ -76,7 +86,7 @@ function runSection(runs: readonly ListedRun[]): Content {
   const stalls = tableOf({ label: 'Runs', look: 'stacked' }, runs, [
     [{ head: 'Run', only: 'page' }, runLink],
     [{ head: 'Scenario', only: 'markdown' }, ({ record }) => record.scenario],
-    [{ head: 'Stack', only: 'markdown' }, ({ record }) => record.stack],
+    [{ head: 'Stack', only: 'markdown' }, ({ record }) => stackOf(record)],
     ['Verdict', ({ record }) => verdictBadge(shownVerdict(record))],
     ['Longest stall', stallCell],
     [{ head: 'Run', only: 'markdown' }, ({ record }) => record.id],

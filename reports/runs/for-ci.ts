@@ -2,7 +2,7 @@ import { recoveryPointOf, recoveryTimeOf, type Attainment } from '../../lab/resu
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { summaryOf } from '../../lab/results/summarise.ts';
 import { csvOf, summaryColumns, type CsvColumn } from '../shared/csv.ts';
-import { reasonsOf, runsSentence, stallText, type ListedRun } from './listed-run.ts';
+import { reasonsOf, runsSentence, stackNamer, stallText, type ListedRun } from './listed-run.ts';
 import {
   incompleteSuite,
   renderJunit,
@@ -50,11 +50,12 @@ export function renderRunsCsv(runs: readonly ListedRun[]): string {
 
 /** Renders runs as JUnit XML, with a suite for each stack and a test case for each run. */
 export function renderRunsJunit(runs: readonly ListedRun[], missing = 0): string {
+  const stackOf = stackNamer(runs);
   const suites = [...Map.groupBy(runs, ({ record }) => record.stack)].map(([stack, own]) => ({
     name: stack,
     time: timeOf(own),
     startedAt: own[0].record.startedAt,
-    cases: own.map(caseOf),
+    cases: own.map((run, i) => caseOf(run, i, own, stackOf(run.record))),
   }));
   const gaps = missing === 0 ? [] : [incompleteSuite(runsSentence(runs, missing))];
   return renderJunit({ name: 'lab scenario', time: timeOf(runs) }, [...suites, ...gaps]);
@@ -65,7 +66,7 @@ function timeOf(runs: readonly ListedRun[]): string {
 }
 
 /** GitLab requires unique test names within a suite, so repeated scenarios are numbered. */
-function caseOf(run: ListedRun, i: number, all: readonly ListedRun[]): TestCase {
+function caseOf(run: ListedRun, i: number, all: readonly ListedRun[], cluster: string): TestCase {
   const { record, page } = run;
   const same = all.filter((each) => each.record.scenario === record.scenario);
   const number = all.slice(0, i + 1).filter((each) => each.record.scenario === record.scenario).length;
@@ -74,7 +75,13 @@ function caseOf(run: ListedRun, i: number, all: readonly ListedRun[]): TestCase 
     classname: record.stack,
     time: timeOf([run]),
     problem: problemOf(record),
-    output: [verdictSentence(record), `longest stall: ${stallText(record)}`, `run: ${record.id}`, page],
+    output: [
+      verdictSentence(record),
+      `longest stall: ${stallText(record)}`,
+      ...(cluster === record.stack ? [] : [`stack: ${cluster}`]),
+      `run: ${record.id}`,
+      page,
+    ],
   };
 }
 

@@ -2,7 +2,7 @@ import { repairWindow, withStallsUntilRepair } from '../../lab/results/clients/f
 import { worstOf, type RunRecord, type Window, type Verdict } from '../../lab/results/record.ts';
 import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
 import { stallsOutside } from '../../lab/results/clients/stalls-outside-windows.ts';
-import { counted } from '../../lab/util/text/counted.ts';
+import { counted, namedValues } from '../../lab/util/text/counted.ts';
 import { countVerdicts } from '../run/verdict.ts';
 import { isStallUnfinished } from '../../lab/results/clients/window-stall.ts';
 import { shortSeconds } from '../../lab/results/figures.ts';
@@ -12,6 +12,29 @@ export interface ListedRun {
   record: RunRecord;
   /** The path of the run's page, relative to the folder of the report. */
   page: string;
+}
+
+/**
+ * Returns a function that names the stack of a run. It adds the settings that tell the runs of one scenario
+ * apart, as in a sweep: `heartbeat-sarge with deadtime=5`.
+ */
+export function stackNamer(runs: readonly ListedRun[]): (record: RunRecord) => string {
+  const keyOf = ({ stack, scenario }: RunRecord): string => `${stack}/${scenario}`;
+  const groups = Map.groupBy(
+    runs.map(({ record }) => record),
+    keyOf,
+  );
+  const varied = new Map([...groups].map(([key, records]) => [key, variedSettings(records)]));
+  return (record) => {
+    const own = Object.entries(record.settings).filter(([name]) => varied.get(keyOf(record))?.has(name));
+    return own.length === 0 ? record.stack : `${record.stack} with ${namedValues(Object.fromEntries(own))}`;
+  };
+}
+
+function variedSettings(records: readonly RunRecord[]): Set<string> {
+  const names = new Set(records.flatMap(({ settings }) => Object.keys(settings)));
+  const varies = (name: string): boolean => new Set(records.map(({ settings }) => settings[name])).size > 1;
+  return new Set(names.values().filter(varies));
 }
 
 /** @param missing the number of further runs that did not finish or cannot be read */

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { acceptNight } from './regressions/accept.ts';
 import { gatherNight, judgedNight } from './regressions/gather-night.ts';
 import { judgeNight } from './regressions/judge-night.ts';
@@ -86,7 +86,8 @@ export async function concludeNight(
     await noteIfFails(`${file} of ${nightId} could not be written`, async () => {
       const text = render(report);
       await replaceFile(join(directory, file), file === nightPage ? withHomeLink(text, directory) : text);
-      if (reports !== undefined) await replaceOwnFile(join(reports, file), text, isReport);
+      if (reports !== undefined)
+        await replaceOwnFile(join(reports, file), render(linkedFrom(reports, out, report)), isReport);
     });
   if (baselineProblem !== null)
     note(`note: the night was not compared or accepted: baseline.json cannot be read: ${baselineProblem}`);
@@ -102,6 +103,16 @@ export async function concludeNight(
       if (problem !== undefined) note(`note: ${problem}`);
     });
   return { judgement, report, exitCode: exitCodeOfNight(judgement, baselineProblem) };
+}
+
+/** Returns the report for another folder, from which the paths to the pages of its runs differ. */
+function linkedFrom(folder: string, results: string, report: NightReport): NightReport {
+  const pageOf = (run: string): string =>
+    relative(folder, join(results, run, 'report.html'))
+      .split(sep)
+      .map(encodeURIComponent)
+      .join('/');
+  return { ...report, pages: new Map(report.pages.keys().map((run) => [run, pageOf(run)])) };
 }
 
 /** Recognises a report that lab wrote, by the night id that every report contains. */

@@ -14,6 +14,7 @@ import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { exampleCell, exampleNight } from '../../fixtures/night-plans.ts';
 import { smallRecord } from '../../fixtures/runs.ts';
 import { expectGolden } from '../../golden.ts';
+import { deadLinksIn } from './dead-links.ts';
 import { refusals } from './refusals.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
@@ -96,6 +97,15 @@ describe('lab nightly --list', () => {
       expect(plan.seed).to.equal(5);
       const more = await listed(folder, ['--budget', '4h', '--seed', '6', '--repeat', '1']);
       expect([more.runs.length, more.leftOut.length, more.seed]).to.deep.equal([2, 0, 6]);
+    }));
+
+  it('takes a setting as its own program spells it, for the stacks that have it', () =>
+    inFolder(async (folder) => {
+      const asked = ['--stacks', 'heartbeat-sarge,pacemaker-nfs', '--scenarios', 'hard-halt', '--set'];
+      const { cells } = await listed(folder, [...asked, 'auto_failback=off']);
+      expect(cells.map(({ settings }) => settings)).to.deep.equal([{ autoFailback: false }, {}]);
+      const { stderr } = await runLab(folder, [...qemu, '--list', ...asked, 'auto_fallback=off']);
+      expect(stderr).to.include("none of this night's stacks has the setting 'auto_fallback'");
     }));
 
   it('expects what earlier runs here took, and begins with what failed', () =>
@@ -275,6 +285,17 @@ describe('lab nightly', () => {
         night.attempts.map(({ run }) => [run, id]),
       );
       expect(await readdir(join(results, night.attempts[0]?.run ?? ''))).to.include('report.html');
+    }));
+
+  it('writes its reports to the folder of --reports too, with links that work from there', () =>
+    inFolder(async (folder) => {
+      const { code, stderr } = await runLab(folder, [...nowhere, '--reports', 'ci/night']);
+      expect([code, stderr.includes('could not be')]).to.deep.equal([2, false]);
+      const files = await readdir(join(folder, 'ci/night'));
+      expect(files).to.have.members(['night.html', 'junit.xml', 'night.md', 'night.csv', 'report.json']);
+      expect(await readFile(join(folder, 'ci/night/junit.xml'), 'utf8')).to.include('type="infrastructure"');
+      expect(await readFile(join(folder, 'ci/night/night.html'), 'utf8')).to.include('"../../lab-results/');
+      expect(deadLinksIn(folder)).to.deep.equal([]);
     }));
 
   it('is silent on stderr when that is asked', () =>

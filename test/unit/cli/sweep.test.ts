@@ -1,7 +1,9 @@
 import { expect } from 'chai';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { exampleSweep } from '../../fixtures/sweep.ts';
+import { withPrograms } from '../providers/vagrant/fake-programs.ts';
+import { deadLinksIn } from './dead-links.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 const sarge = ['sweep', 'hard-halt', '--stack', 'heartbeat-sarge'];
@@ -32,6 +34,45 @@ describe('lab sweep', () => {
       const { code, stderr } = await runLab(folder, [...asked, '--set', 'deadtime=5,7', '--dry-run']);
       expect(stderr).to.contain('libvirt does not support frame capture');
       expect(code).to.equal(69);
+    }));
+});
+
+describe('lab sweep --reports', function () {
+  this.timeout(60_000);
+  const asked = ['--provider', 'libvirt', ...sarge, '--set', 'deadtime=5,7', '--reports', 'ci'];
+  const junitIn = (folder: string) => readFile(join(folder, 'ci', 'junit.xml'), 'utf8');
+
+  it('writes all formats, with links to the pages of the runs', () =>
+    withPrograms(
+      async ({ folder, script }) => {
+        // The host seems ready, but no machine starts.
+        await script('virsh', 'case "$*" in *version) echo "libvirt 9.0.0" ;; esac');
+        await script(
+          'vagrant',
+          'case "$1" in --version) echo "Vagrant 2.3.4" ;; plugin) echo "vagrant-libvirt (0.11.2)" ;; *) exit 1 ;; esac',
+        );
+        await writeFile(join(folder, 'lab.yaml'), 'boxes:\n  debian-12: {name: example/box}\n');
+        const { code, stdout, stderr } = await runLab(folder, asked, { PATH: process.env['PATH'] });
+        expect(code, stderr).to.equal(2);
+        expect(await readdir(join(folder, 'ci'))).to.have.members([
+          'runs.html',
+          'junit.xml',
+          'runs.md',
+          'runs.csv',
+        ]);
+        for (const file of ['runs.html', 'runs.md', 'junit.xml'])
+          expect(await readFile(join(folder, 'ci', file), 'utf8'), file).to.include('with deadtime=7');
+        expect(stdout).to.include('All runs: lab-results/sweep-');
+        expect(await readFile(join(folder, 'ci', 'runs.html'), 'utf8')).to.include('../lab-results/sweep-');
+        expect(deadLinksIn(folder)).to.deep.equal([]);
+      },
+      { alone: true },
+    ));
+
+  it('reports an error to CI if the host can start no run', () =>
+    inFolder(async (folder) => {
+      expect((await runLab(folder, asked)).code).to.equal(69);
+      expect(await junitIn(folder)).to.include('<error');
     }));
 });
 
