@@ -71,7 +71,7 @@ function entryTable(entries: readonly HomeEntry[]): Content {
     ['Kind', ({ kind }) => kind],
     ['Date', ({ date }) => wallTime(date)],
     [numeric('Longest stall'), ({ stall }) => stall],
-    ['Changed settings', detailsText],
+    ['Settings and details', detailsText],
   ]);
   const looks = entries.map(({ kind, verdict }) => `is-${kind} is-${verdict?.tone ?? 'open'}`);
   return { ...table, rows: table.rows.map((row, n) => ({ ...row, look: looks[n] ?? '' })) };

@@ -14,6 +14,6 @@ export interface HomeEntry {
   verdict?: Badge | undefined;
   /** The longest stall, with its unit. */
   stall?: string;
-  /** The changed settings, and the night that a run belongs to. */
+  /** The changed settings, the night that a run belongs to, or the size of a night. */
   details: string[];
 }

@@ -6,6 +6,7 @@ import { numeric, tableOf, type ColumnOf } from '../document/table.ts';
 import { code, fileLink, soft, strong, toned, verdictBadge } from '../document/text.ts';
 import { attainedInWords, objectiveInWords } from '../run/objectives.ts';
 import { listed, wallTime } from '../shared/figures.ts';
+import { unescaped } from '../shared/html.ts';
 import { barChart, chartStyle } from './chart.ts';
 import type { Drill } from './drill.ts';
 
@@ -88,6 +89,14 @@ const charts = {
 function isBad(drill: Drill, which: keyof typeof charts): boolean {
   const { isMet, objectiveSeconds } = drill[which];
   return isMet === false || (which === 'point' && objectiveSeconds === undefined && drill.lostWrites > 0);
+}
+
+/** Reads the title and the latest run back from the page of a series; undefined for any other page. */
+export function seriesOnPage(page: string): { title: string; latestRun: string } | undefined {
+  const title = /<title>(.*?)<\/title>/s.exec(page)?.[1];
+  const latestRun = new RegExp(`${RegExp.escape(seriesFooter)}, up to (\\S+)\\. `).exec(page)?.[1];
+  if (title === undefined || latestRun === undefined) return undefined;
+  return { title: unescaped(title), latestRun };
 }
 
 function chartSection(drills: readonly Drill[], which: keyof typeof charts): Content {

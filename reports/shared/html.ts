@@ -61,3 +61,11 @@ const unsafe = /[[&<>"'`\p{Cc}\p{Bidi_Control}]--[\n\t]]/gv;
 function escape(text: string): string {
   return text.replace(unsafe, (character) => entities[character] ?? '\ufffd');
 }
+
+/** Returns the text that was escaped. */
+export function unescaped(text: string): string {
+  return text.replace(
+    /&[#\w]+;/g,
+    (entity) => Object.keys(entities).find((each) => entities[each] === entity) ?? entity,
+  );
+}

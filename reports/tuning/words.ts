@@ -13,7 +13,7 @@ import {
 import { counted } from '../../lab/util/text/counted.ts';
 import { listed } from '../shared/figures.ts';
 
-export function verdictWord({ verdict, goal }: Tuning): string {
+export function verdictWord({ verdict, goal }: Pick<Tuning, 'verdict' | 'goal'>): string {
   const words: Record<Verdict, string> = {
     pass: goal.maxStallSeconds === null ? 'done' : 'reached',
     fail: 'not reached',

@@ -155,7 +155,7 @@ async function reportRuns(
  */
 async function reportSweep(
   context: CliContext,
-  options: GlobalOptions & { reports?: string },
+  options: GlobalOptions & { out: string; reports?: string },
   results: string,
   asked: readonly string[],
 ): Promise<number> {
@@ -184,8 +184,7 @@ async function reportSweep(
   const missing = Math.max(runs[at]?.length ?? 0, planned) - records.length;
   if (missing > 0) printNote(context, `note: the sweep lacks at least ${counted(missing, 'run')}`);
   printSweep(context, options, folder, records, planned);
-  await writeSweepReports(context, folder, records, planned);
-  if (options.reports !== undefined)
-    await writeReports(context, { ...options, out: folder }, judgedRuns, missing);
+  await writeSweepReports(context, results, folder, records, planned);
+  if (options.reports !== undefined) await writeReports(context, options, judgedRuns, missing, folder);
   return exitCodeOf(records, missing);
 }

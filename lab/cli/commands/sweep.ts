@@ -117,7 +117,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           finished[cells.indexOf(cell) * repeat + timing.run - 1] = record;
           earlier.push(record);
           await (reportWritten = reportWritten.then(() =>
-            writeSweepReports(context, folder, records(), runs),
+            writeSweepReports(context, results, folder, records(), runs),
           ));
           return record;
         },
@@ -139,7 +139,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         if (records().length > 0) printSweep(context, options, folder, records(), runs);
         const saved = records().map((record) => ({ record, directory: join(folder, record.id) }));
         if (options.reports !== undefined)
-          await writeReports(context, { ...options, out: folder }, saved, runs - saved.length);
+          await writeReports(context, options, saved, runs - saved.length, folder);
         await updateHomePage(context, results);
       }
       context.exitWith(exitCodeOf(records()));

@@ -19,14 +19,16 @@ import { eachServerSection } from '../../../reports/runs/each-server.ts';
 import { terminalText } from '../../../reports/document/terminal.ts';
 import { withHomeLink } from '../../store/home-link.ts';
 
-/**
- * The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. Runs that are `missing` count as
- * unknown.
- */
-export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[], missing = 0): number {
-  if (records.some((record) => record.verdict === 'fail')) return exitCode.fail;
-  const allPassed = missing === 0 && records.every(({ verdict }) => verdict === 'pass');
-  return allPassed ? exitCode.pass : exitCode.unknown;
+type Judged = Pick<RunRecord, 'verdict'>;
+
+/** Returns `fail` if any run has failed, else `unknown` if any is unknown or `missing`, else `pass`. */
+export function overallVerdict(records: readonly Judged[], missing: number): RunRecord['verdict'] {
+  if (records.some((record) => record.verdict === 'fail')) return 'fail';
+  return missing === 0 && records.every(({ verdict }) => verdict === 'pass') ? 'pass' : 'unknown';
+}
+
+export function exitCodeOf(records: readonly Judged[], missing = 0): number {
+  return exitCode[overallVerdict(records, missing)];
 }
 
 /**
@@ -42,7 +44,7 @@ export async function reportRun(
   directory: string,
   scripts?: Script[],
 ): Promise<void> {
-  const page = await tryWritePage(context, record, directory);
+  const page = await tryWritePage(context, record, directory, resolve(context.cwd, options.out));
   if (options.json === true) return;
   if (page === undefined) {
     const file = displayPath(context, join(directory, 'record.json'));
@@ -71,8 +73,9 @@ export function tryWritePage(
   context: CliContext,
   record: RunRecord,
   directory: string,
+  results?: string,
 ): Promise<string | undefined> {
-  return writePage(record, directory).catch((error: unknown) => {
+  return writePage(record, directory, results).catch((error: unknown) => {
     printNote(context, `note: the report of ${record.id} could not be written: ${messageOf(error)}`);
     return undefined;
   });
@@ -115,12 +118,18 @@ async function pointsTo(link: string, directory: string): Promise<boolean> {
   return one !== undefined && one === other;
 }
 
-/** Writes the HTML report of a run next to its record. @returns the path of the report */
-export async function writePage(record: RunRecord, directory: string): Promise<string> {
+/**
+ * Writes the HTML report of a run next to its record.
+ * @param results as for `withHomeLink`
+ * @returns the path of the report
+ */
+export async function writePage(record: RunRecord, directory: string, results?: string): Promise<string> {
   const page = join(directory, 'report.html');
   // Recognise lab's own reports by their footer, so that a user's file of the same name is not overwritten.
   const isLabReport = (text: string): boolean => text.includes(', record schema ');
-  await replaceOwnFile(page, withHomeLink(renderHtml(record), directory), isLabReport, { flush: false });
+  await replaceOwnFile(page, withHomeLink(renderHtml(record), directory, results), isLabReport, {
+    flush: false,
+  });
   return page;
 }
 

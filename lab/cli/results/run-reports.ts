@@ -11,7 +11,7 @@ import type { RunRecord } from '../../results/record.ts';
 import { renderSweep, renderSweepHtml } from '../../../reports/sweep/document.ts';
 import { sweepOf } from '../../../reports/sweep/sweep.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
-import { withHomeLink, homeOf } from '../../store/home-link.ts';
+import { withHomeLink } from '../../store/home-link.ts';
 
 /** File name of the HTML overview of several runs, in the results folder. */
 const runsPage = 'runs.html';
@@ -29,7 +29,7 @@ const allFormats: readonly { file: string; render: typeof renderRunsHtml }[] = [
 ];
 
 /**
- * Writes an HTML overview to the results folder if there are several runs, and all formats to the folder
+ * Writes an HTML overview to `overviewFolder` if there are several runs, and all formats to the folder
  * given with --reports. If a report cannot be written, a note is printed and the command does not fail.
  * `missing` counts the runs that did not finish or cannot be read.
  */
@@ -38,6 +38,7 @@ export async function writeReports(
   options: GlobalOptions & { out: string; reports?: string | undefined },
   runs: readonly FinishedRun[],
   missing: number,
+  overviewFolder = resolve(context.cwd, options.out),
 ): Promise<void> {
   if (runs.length + missing === 0) return;
   const results = resolve(context.cwd, options.out);
@@ -52,7 +53,7 @@ export async function writeReports(
       try {
         await makeFolder(folder);
         const text = render(listed, missing);
-        const linked = folder === results ? withHomeLink(text, folder, homeOf(folder)) : text;
+        const linked = folder === overviewFolder ? withHomeLink(text, folder, results) : text;
         await replaceOwnFile(join(folder, file), linked, isLabReport);
       } catch (error) {
         printNote(context, `note: ${file} could not be written to ${folder}: ${messageOf(error)}`);
@@ -60,22 +61,23 @@ export async function writeReports(
       }
     return isComplete;
   };
-  const hasPage = runs.length > 1 && (await write(results, allFormats.slice(0, 1)));
+  const hasPage = runs.length > 1 && (await write(overviewFolder, allFormats.slice(0, 1)));
   if (options.reports !== undefined) await write(resolve(context.cwd, options.reports), allFormats);
   if (hasPage && options.json !== true)
-    print(context, `All runs: ${displayPath(context, join(results, runsPage))}`);
+    print(context, `All runs: ${displayPath(context, join(overviewFolder, runsPage))}`);
 }
 
 /** Writes sweep.html and sweep.json. If that fails, prints a note instead of throwing. */
 export async function writeSweepReports(
   context: CliContext,
+  results: string,
   folder: string,
   records: readonly RunRecord[],
   plannedRuns: number,
 ): Promise<void> {
   try {
     const sweep = sweepOf(records);
-    await replaceFile(join(folder, 'sweep.html'), withHomeLink(renderSweepHtml(sweep), folder));
+    await replaceFile(join(folder, 'sweep.html'), withHomeLink(renderSweepHtml(sweep), folder, results));
     await replaceFile(join(folder, 'sweep.json'), `${JSON.stringify({ ...sweep, plannedRuns }, null, 2)}\n`);
   } catch (error) {
     printNote(context, `note: cannot write the report of the sweep: ${messageOf(error)}`);

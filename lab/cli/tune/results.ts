@@ -51,7 +51,7 @@ export async function readTuning(
 /** Writes the page of a tuning, and prints its report. */
 export async function reportTuning(
   context: CliContext,
-  options: GlobalOptions,
+  options: GlobalOptions & { out: string },
   tuning: Tuning,
   folder: string,
 ): Promise<void> {
@@ -61,7 +61,7 @@ export async function reportTuning(
   );
   const patch = diff === '' ? null : join(folder, patchFile);
   const page = join(folder, 'report.html');
-  await replaceFile(page, withHomeLink(renderTuningHtml(tuning), folder));
+  await replaceFile(page, withHomeLink(renderTuningHtml(tuning), folder, resolve(context.cwd, options.out)));
   if (options.json === true) {
     printJson(context, { ...tuning, files: { patch, page, apply, undo } });
     return;

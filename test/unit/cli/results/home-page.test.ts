@@ -14,14 +14,18 @@ describe('the front page of the results', function () {
       await fillResults(results);
       const sweep = join(results, 'sweep-20310101T000000Z-heartbeat-sarge-hard-halt');
       mkdirSync(sweep);
-      writeFileSync(join(sweep, 'sweep.json'), '{"axes":[{"name":"deadtime"}]}');
+      writeFileSync(
+        join(sweep, 'sweep.json'),
+        '{"axes":[{"name":"deadtime","values":[5,7]}],"cells":[{"runs":[{"verdict":"fail"}]}]}',
+      );
       writeFileSync(join(sweep, 'sweep.html'), '');
       const entries = await readHomeEntries(results);
       expect(entries[0]).to.deep.include({
         kind: 'sweep',
         date: '2031-01-01T00:00:00Z',
-        details: ['deadtime'],
+        details: ['deadtime=5,7'],
       });
+      expect(entries[0]?.verdict?.tone).to.equal('fail');
       expect(entries.flatMap(({ page }) => page ?? [])).to.have.length(1);
       expect(entries.find(({ kind }) => kind === 'tuning')).to.include({ title: 'shop', verdict: undefined });
       const runs = entries.filter(({ kind }) => kind === 'run');
@@ -54,6 +58,8 @@ describe('the front page of the results', function () {
     ['run', '../index.html'],
     [tuningFolder, '../index.html'],
     [`${tuningFolder}/run`, '../../index.html'],
+    [`${tuningFolder}/trials/run`, '../../../index.html'],
+    ['hunt-20270105T085515Z-shop/runs/key/run', '../../../../index.html'],
     ['nights/night-1', '../../index.html'],
   ] as const)
     it(`is linked from a page in ${folder}`, () => {
