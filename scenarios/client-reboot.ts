@@ -15,7 +15,7 @@ export const clientReboot = usualScenario({
     const { clientReturns } = stage.faultTargets();
     // Prefer the second client, because the first one is the time server of all nodes.
     const client = stage.clients[1] ?? stage.clients[0];
-    if (client === undefined) throw new InfrastructureError('the lab has no client');
+    if (client === undefined) throw new InfrastructureError('the cluster has no client');
     const others = { from: server, cause: 'none', without: client } as const;
 
     await stage.window({ name: 'loss', title: `${client} has no power`, ...others }, async () => {

@@ -34,7 +34,7 @@ export async function runRepeats(
 ): Promise<void> {
   const scheduler = openScheduler({
     run: async (task: RepeatTask): Promise<void> => {
-      if ((await run(task)) === 'stop') scheduler.skip(() => true, 'a lab is kept');
+      if ((await run(task)) === 'stop') scheduler.skip(() => true, 'a cluster is kept');
     },
     fits: atMost(jobs),
     signal,

@@ -56,7 +56,7 @@ export async function runSweep(work: SweepWork, progress: Progress, signal: Abor
   const removeLab = async (swept: SweptLab, labProgress: Progress): Promise<void> => {
     swept.state = 'removed';
     await work.removeLab(swept.cells[0], labProgress).catch((error: unknown) => {
-      labProgress.note(`its lab could not be removed: ${messageOf(error)}`);
+      labProgress.note(`its cluster could not be removed: ${messageOf(error)}`);
     });
   };
   const runTask = async ({ swept, cell, run }: SweepTask, inner: Progress): Promise<void> => {
@@ -64,10 +64,10 @@ export async function runSweep(work: SweepWork, progress: Progress, signal: Abor
     const record = await work.run(cell, { seed, run, of: repeat }, inner);
     swept.runsLeft -= 1;
     if (cannotComeUp(record))
-      swept.runsLeft -= scheduler.skip((task) => task.cell === cell, 'its lab did not come up').length;
+      swept.runsLeft -= scheduler.skip((task) => task.cell === cell, 'its cluster did not come up').length;
     if (work.shouldKeepLab?.(record) === true) {
       swept.state = 'kept';
-      scheduler.skip(() => true, 'a lab is kept');
+      scheduler.skip(() => true, 'a cluster is kept');
     } else if (swept.runsLeft === 0) await removeLab(swept, inner);
   };
   const scheduler = openScheduler({

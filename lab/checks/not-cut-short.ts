@@ -5,10 +5,10 @@ export const notCutShort: Check = {
   name: 'not-cut-short',
   judge({ measurement }) {
     const signal = measurement?.cutShortBy;
-    if (signal === undefined) return { verdict: 'pass', message: 'the drill ran to its end' };
+    if (signal === undefined) return { verdict: 'pass', message: 'the measurement ran to its end' };
     return {
       verdict: 'unknown',
-      message: `the drill was cut short by ${signal === 'SIGINT' ? 'Ctrl-C (SIGINT)' : signal}`,
+      message: `the measurement was cut short by ${signal === 'SIGINT' ? 'Ctrl-C (SIGINT)' : signal}`,
     };
   },
 };

@@ -55,7 +55,7 @@ function judgeRecoveryTime(record: RunRecord): Judgement {
 function judgeWindow(window: Window, record: RunRecord, outside: readonly OutsideStall[]): Judgement[] {
   const { name, budget, stalls, without: excludedClient } = window;
   const budgetText = ({ budget: own = budget }: Window['stalls'][number]): string =>
-    `the budget of ${seconds(own.seconds)}`;
+    `the limit of ${seconds(own.seconds)}`;
   const silent = record.clients
     .map((client) => client.name)
     .filter((client) => client !== excludedClient && !stalls.some((stall) => stall.client === client));

@@ -20,7 +20,9 @@ export function createProgram() {
     .option('-q, --quiet', 'print no progress')
     .option('-v, --verbose', 'print the evidence for a result, and stack traces of errors')
     .option('--no-color, --no-colour', 'print without colour and animation (also with NO_COLOR or CI set)')
-    .addOption(new Option('--name <lab>', "name of the lab (default: the stack's name)").env('LAB_NAME'))
+    .addOption(
+      new Option('--name <cluster>', "name of the cluster (default: the stack's name)").env('LAB_NAME'),
+    )
     .addOption(
       new Option('--provider <name>', 'provider of the virtual machines (see: lab list providers)').env(
         'LAB_PROVIDER',

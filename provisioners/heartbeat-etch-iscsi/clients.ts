@@ -23,7 +23,7 @@ const enableHa: StoredAdvice = {
 const noFailoverTerm = {
   name: 'the LUNs',
   seconds: 0,
-  from: 'iscsi.ha=off: the target does not fail over, so clients wait until its server returns; no budget covers that',
+  from: 'iscsi.ha=off: the target does not fail over, so clients wait until its server returns; the limit does not allow for that',
   phases: ['reconnect'],
 };
 

@@ -67,7 +67,7 @@ export function whyRealDiffers(
   const difference = window?.stall.difference ?? null;
   if (window === undefined || difference === null)
     return ['The runs have no stall of known length in common.'];
-  const sentences = [`The real cluster's stall lasted ${longerOrLess(difference)} than the lab's.`];
+  const sentences = [`The real cluster's stall lasted ${longerOrLess(difference)} than the test cluster's.`];
   if (seesOnlyClients(real))
     sentences.push('lab cannot say where that time went, because it had no --server.');
   else
@@ -77,7 +77,7 @@ export function whyRealDiffers(
     ...sentences,
     ...settings.map(
       (name) =>
-        `${name} is ${String(real.settings[name])} in the real cluster, but ${String(inLab.settings[name])} in the lab.`,
+        `${name} is ${String(real.settings[name])} in the real cluster, but ${String(inLab.settings[name])} in the test cluster.`,
     ),
     ...circumstancesOf(real, inLab),
   ];
@@ -104,6 +104,6 @@ function circumstancesOf({ measurement }: RunRecord, { accelerator, scenario }: 
   const machines = accelerator === 'virtual' || accelerator === 'tcg' ? 'emulated' : 'virtual';
   return [
     `The real fault was ${command === undefined ? 'caused by hand' : `“${command}”`}; lab cannot tell whether that equals ${scenario}.`,
-    `The lab's machines were ${machines}, and had no other work. Their timers carry over to real servers, but their speed does not.`,
+    `The test cluster's machines were ${machines}, and had no other work. Their timers carry over to real servers, but their speed does not.`,
   ];
 }

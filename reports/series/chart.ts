@@ -72,10 +72,10 @@ export function barChart(columns: readonly DrillBar[], figureName: string, objec
   );
   const rules = levels.slice(1).map((level) => h`<div class="rule" style="bottom:${share(level)}"></div>`);
   return h`<figure class="chart drills${columns.length > 4 && ' crowded'}">
-<div role="img" aria-label="The ${figureName} of each drill; the table has the figures">
+<div role="img" aria-label="The ${figureName} of each measurement; the table has the figures">
 <div class="row"><div class="label">${labels}</div><div class="plot">${rules}${bars}</div></div>
 <div class="row"><div></div><div class="dates">${dates}</div></div></div>
-<figcaption><span class="swatch measured"></span>${figureName}<span class="swatch missed"></span>too high<span class="swatch line"></span>${objectiveName} of that drill</figcaption></figure>`;
+<figcaption><span class="swatch measured"></span>${figureName}<span class="swatch missed"></span>too high<span class="swatch line"></span>${objectiveName} of that measurement</figcaption></figure>`;
 }
 
 function valueOf({ figure }: DrillBar): string {

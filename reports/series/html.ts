@@ -31,10 +31,10 @@ footer{margin-top:1.5rem}
 export function renderSeriesHtml(all: readonly Drill[], unreadable: readonly string[] = []): string {
   const drills = all.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt));
   const latest = drills.at(-1);
-  if (latest === undefined) throw new RangeError('a series has no drills');
-  const title = `Drills of ${listed(latest.targets)}`;
+  if (latest === undefined) throw new RangeError('a series has no measurements');
+  const title = `Measurements of ${listed(latest.targets)}`;
   const hasData = drills.some(({ point }) => (point.figure ?? point.objectiveSeconds) !== undefined);
-  const gaps = `This page may lack drills, because lab cannot read ${listed(unreadable)}.`;
+  const gaps = `This page may lack measurements, because lab cannot read ${listed(unreadable)}.`;
   const content = [
     head({
       subject: strong(title),
@@ -46,9 +46,9 @@ export function renderSeriesHtml(all: readonly Drill[], unreadable: readonly str
     }),
     chartSection(drills, 'time'),
     hasData && chartSection(drills, 'point'),
-    section('All drills', drillTable(drills, hasData), { id: 'drills', look: 'series' }),
+    section('All measurements', drillTable(drills, hasData), { id: 'drills', look: 'series' }),
   ];
-  const footer = `${seriesFooter}, up to ${latest.id}. Each drill is judged by the objectives that it was given.`;
+  const footer = `${seriesFooter}, up to ${latest.id}. Each one is judged by the objectives that it was given.`;
   return pageText(content, { title, footer, style: seriesStyle });
 }
 
@@ -60,7 +60,7 @@ function tallySentence(drills: readonly Drill[]): string {
     const { length } = drills.filter((drill) => drill.verdict === verdict);
     return length === 0 ? [] : `${length} ${words}`;
   });
-  return `${counted(drills.length, 'drill')}: ${listed(tally)}.`;
+  return `${counted(drills.length, 'measurement')}: ${listed(tally)}.`;
 }
 
 function latestSentence(drill: Drill): string {
@@ -70,7 +70,7 @@ function latestSentence(drill: Drill): string {
     ...(point.figure === undefined ? [] : [`a recovery point of ${attainedInWords(point)}`]),
   ];
   const details = figures.length === 0 ? '' : `, with ${listed(figures)}`;
-  return `The latest drill, on ${dateOf(drill)}, ${verdictsInWords[verdict]}${details}.`;
+  return `The latest measurement, on ${dateOf(drill)}, ${verdictsInWords[verdict]}${details}.`;
 }
 
 const charts = {
@@ -119,12 +119,12 @@ function drillTable(drills: readonly Drill[], hasData: boolean): Content {
   ];
   const columns: ColumnOf<Drill>[] = [
     ['Date', dateCell],
-    ['Drill', drillCell],
+    ['Measurement', drillCell],
     ['Verdict', verdictCell],
     [numeric('Recovery time'), (drill) => figureCell(drill, 'time')],
   ];
   if (hasData) columns.push([numeric('Recovery point'), (drill) => figureCell(drill, 'point')]);
-  return tableOf('Drills', drills, columns);
+  return tableOf('Measurements', drills, columns);
 }
 
 function drillCell({ name, note: remark, command }: Drill): Text {

@@ -162,7 +162,7 @@ function fencingSection({ withFencing, proof }: Tuning): Content {
     [{ head: titleCase('without') }, ({ unfenced }) => cell(unfenced)],
     [{ head: titleCase('with'), wraps: true }, ({ fenced }) => cell(fenced)],
   ]);
-  const tried = `Tried once each, on top of the changes, and not in the patch: ${withFencing.changes.map(changeText).join('; ')}. The device was the lab's power switch.`;
+  const tried = `Tried once each, on top of the changes, and not in the patch: ${withFencing.changes.map(changeText).join('; ')}. The device was a simulated power switch.`;
   return section('What a fence device would buy', [gains, paragraph(tried)], { id: 'fencing' });
 }
 

@@ -187,7 +187,7 @@ describe('on Windows', () => {
       expect(await run('inject power-off nfs01')).to.include('virtualbox reports that nfs01 is off');
       expect(cluster.machine('nfs01').state).to.equal('poweroff');
 
-      expect(await run('up')).to.include('restored from its snapshot');
+      expect(await run('up')).to.include('restored in');
       expect(cluster.machine('nfs01').state).to.equal('running');
 
       expect(await cluster.fence('nfs01', 'off nfs02')).to.equal('a1 ok off');

@@ -104,7 +104,7 @@ async function runWith(
     // The snapshot is kept, so that the next night does not have to provision the lab again.
     stopLab: (name) =>
       down({ provider, home, name }, { purge: false }).catch((error: unknown) => {
-        display.note(`note: lab ${name} could not be stopped: ${messageOf(error)}`);
+        display.note(`note: cluster ${name} could not be stopped: ${messageOf(error)}`);
       }),
     save: (each) => saveNight(out, each),
     confirm: (each) => confirmingTasks(out, each, rules),

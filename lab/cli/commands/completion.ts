@@ -81,7 +81,7 @@ const valuesByName: Readonly<Record<string, Values>> = {
   topic: words(topics),
   action: words(baselineActions),
   shell: words(shells),
-  lab: { kind: 'folders-in', folder: '.lab' },
+  cluster: { kind: 'folders-in', folder: '.lab' },
   name: { kind: 'folders-in', folder: '.lab' },
   run: { kind: 'folders-in', folder: 'lab-results' },
   stacks: words(stacks.map((stack) => stack.name)),

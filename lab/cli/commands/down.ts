@@ -20,7 +20,7 @@ import { checkedName, labNameOf } from '../labs/lab-name.ts';
 import { existingLab, specOf } from '../labs/request.ts';
 
 export const examples: Examples = [
-  ['lab down', 'the only lab in this folder'],
+  ['lab down', 'the only cluster in this folder'],
   ['lab down heartbeat-sarge --purge', 'stop it and delete its files'],
   ['lab down --all', 'stop everything that lab has started'],
 ];
@@ -28,25 +28,28 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
-      'Stop a cluster. Its snapshot is kept, so that the next start takes only seconds. A half-built cluster is deleted. ' +
+      'Stop a cluster. It stays frozen on disk, so that the next start takes only seconds. A half-built cluster is deleted. ' +
         'The machines of your own Vagrant project are only halted.',
     )
-    .argument('[lab]', 'name of the lab (default: --name, or the only lab)')
-    .option('--all', 'stop all your labs, in every folder')
-    .option('--purge', 'also delete the snapshot, disks and keys; with --all, only in this folder')
+    .argument('[cluster]', 'name of the cluster (default: --name, or the only one)')
+    .option('--all', 'stop all your clusters, in every folder')
+    .option(
+      '--purge',
+      'also delete the frozen cluster with its disks and keys; with --all, only in this folder',
+    )
     .action(async (name, _options, command) => {
       const options = command.optsWithGlobals();
       const hasName = name !== undefined || command.getOptionValueSourceWithGlobals('name') === 'cli';
       if (options.all === true && hasName)
         throw new UsageError(
-          `--all cannot be combined with the name of a lab (${inQuotes(name ?? options.name ?? '')})`,
-          "use 'lab down <lab>' or 'lab down --all'",
+          `--all cannot be combined with the name of a cluster (${inQuotes(name ?? options.name ?? '')})`,
+          "use 'lab down <cluster>' or 'lab down --all'",
         );
       const purge = options.purge === true;
       const { ended, deleted } = await withProgress(context, options, async (progress) => {
         await (await import('../../campaigns/workers/copies.ts')).removeOrphans(labsHome(context.cwd));
         return options.all === true
-          ? await progress.step('stop all labs', () => takeAllDown(context, purge))
+          ? await progress.step('stop all clusters', () => takeAllDown(context, purge))
           : await takeOneDown(context, { ...options, ...(name === undefined ? {} : { name }) }, purge);
       });
       const vagrantLabs = options.all === true ? await knownVagrantLabs() : [];
@@ -59,8 +62,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         const remedy = `run 'lab down' in its new folder, or remove the machines ${basename(directory)}-* in ${provider}`;
         printNote(context, `hint: ${remedy}; then delete ${entryFile(directory)}`);
       }
-      const wasNotRunning = options.all === true ? 'no lab was running' : 'the lab was not running';
-      const none = lost.length === 0 ? wasNotRunning : 'no lab was stopped';
+      const wasNotRunning = options.all === true ? 'no cluster was running' : 'the cluster was not running';
+      const none = lost.length === 0 ? wasNotRunning : 'no cluster was stopped';
       const lines = [ended.length === 0 ? none : `stopped: ${ended.join(', ')}`];
       if (deleted.length > 0) lines.push(`deleted: ${deleted.join(', ')}`);
       printResult(context, options, { ended, deleted, purged: purge }, lines.join('\n'));

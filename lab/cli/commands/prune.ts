@@ -33,7 +33,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     )
     .option('--keep <n>', 'keep the n newest runs; without --older-than, delete the rest')
     .option('--keep-nights <n>', 'always keep the runs of the n newest nights', '30')
-    .option('--frozen', 'delete stopped clusters with their snapshots, in all folders')
+    .option('--frozen', 'delete frozen clusters that are not running, in all folders')
     .option('--images', 'delete images that no cluster needs; they are built again when needed')
     .option('--yes', 'really delete; without it, only list')
     .addOption(previewOption)
@@ -121,7 +121,7 @@ async function overview(out: string, folder: string, { frozen, images }: Space):
   ];
   const commands = columns([
     ['lab prune --older-than 90d', 'old runs'],
-    ['lab prune --frozen', 'stopped clusters with their snapshots'],
+    ['lab prune --frozen', 'frozen clusters that are not running'],
     ['lab prune --images', 'images that no cluster needs'],
   ]);
   return `${sections.join('\n\n')}\n\nList what can be deleted; with --yes, delete it:\n${commands}`;

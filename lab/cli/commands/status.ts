@@ -9,16 +9,16 @@ import { healthLines, printResult, table, printNote } from '../output.ts';
 import { specOf } from '../labs/request.ts';
 
 export const examples: Examples = [
-  ['lab status', 'name, stack, provider and state of each lab'],
+  ['lab status', 'name, stack, provider and state of each cluster'],
   ['lab status --health', 'also the result of each health check'],
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
-    .description('Show the labs in this folder and whether they are running.')
+    .description('Show the clusters in this folder and whether they are running.')
     .option(
       '--health',
-      'also check running labs, without test writes; exit status 1 if one is unhealthy, 2 if none runs or a hypervisor fails',
+      'also check running clusters, without test writes; exit status 1 if one is unhealthy, 2 if none runs or a hypervisor fails',
     )
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
@@ -33,14 +33,16 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const isUnknown = labs.some(({ state }) => state === 'unknown');
       const unfinished = await unfinishedLabs(home, options.name);
       for (const name of unfinished) printNote(context, `note: ${unfinishedNote(name)}`);
-      const kind = unfinished.length === 0 ? 'lab' : 'finished lab';
+      const kind = unfinished.length === 0 ? 'cluster' : 'finished cluster';
       const unchecked = [...health.keys()].filter((name) => health.get(name)?.length === 0);
       for (const name of unchecked)
         printNote(context, `note: ${name} was not checked, because its lab.yaml has no command healthy`);
       if ([...health.values()].flat().some((condition) => !condition.ok)) context.exitWith(exitCode.fail);
       else if (unchecked.length > 0) context.exitWith(exitCode.unknown);
       else if (options.health === true && (isUnknown || health.size === 0)) {
-        const why = isUnknown ? ' on labs whose state is unknown' : `, because no such ${kind} is running`;
+        const why = isUnknown
+          ? ' on clusters whose state is unknown'
+          : `, because no such ${kind} is running`;
         printNote(context, `note: no health check was run${why}`);
         context.exitWith(exitCode.unknown);
       }
@@ -70,7 +72,7 @@ async function healthOf(lab: KnownLab, context: CliContext): Promise<Health> {
   } catch (error) {
     if (signal.aborted) throw error;
     const found = messageOf(error);
-    return [{ what: 'the lab responds', ok: false, found, problem: `could not be checked: ${found}` }];
+    return [{ what: 'the cluster responds', ok: false, found, problem: `could not be checked: ${found}` }];
   }
 }
 
@@ -84,13 +86,13 @@ function renderStatus(labs: readonly KnownLab[], health: ReadonlyMap<string, Hea
     [
       problem ?? '',
       busyWith === null ? '' : `in use: ${busyWith}`,
-      dirty ? 'changed by a test; the next start restores its snapshot' : '',
-      description.snapshot === null && vagrantfileOf(description) === undefined ? 'no snapshot' : '',
+      dirty ? 'changed by a test; the next start restores the frozen cluster' : '',
+      description.snapshot === null && vagrantfileOf(description) === undefined ? 'not frozen' : '',
     ]
       .filter((note) => note !== '')
       .join('; '),
   ]);
   const conditions = [...health].flatMap(([name, all]) => [`\n${name}`, ...healthLines(all)]);
-  const heading = ['lab', 'stack', 'edition', 'provider', 'state', 'note'];
+  const heading = ['cluster', 'stack', 'edition', 'provider', 'state', 'note'];
   return [table([heading, ...rows]), ...conditions].join('\n');
 }

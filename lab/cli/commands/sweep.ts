@@ -202,7 +202,7 @@ async function ensureNameIsFree({ home, name }: LabSpec): Promise<void> {
   const taken = (await listLabs(home)).some((lab) => lab.description.name === name);
   if (taken)
     throw new HostError(
-      `there is already a lab called ${name}, and the sweep would remove it`,
+      `there is already a cluster called ${name}, and the sweep would remove it`,
       `remove it with 'lab down ${name} --purge', or choose another name for the sweep with --name`,
     );
 }

@@ -14,7 +14,7 @@ import type { StartedLab } from '../labs/project.ts';
 
 const howInWords = {
   attached: 'already started; the health check took',
-  restored: 'restored from its snapshot in',
+  restored: 'restored in',
   provisioned: 'built in',
 };
 
@@ -30,10 +30,10 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   withStackArgument(subcommand)
     .description(
-      'Start a cluster. The first start builds it, which takes minutes; later ones restore a snapshot in seconds.',
+      'Start a cluster. The first start builds it, which takes minutes; later ones restore the frozen cluster in seconds.',
     )
     .option('--dry-run, --check', 'validate your stack file without starting anything')
-    .option('--fresh', 'build the cluster again instead of restoring its snapshot')
+    .option('--fresh', 'build the cluster again instead of restoring the frozen one')
     .action(async (stackName, _options, command) => {
       const options = command.optsWithGlobals();
       const stack = oneStack(stackName, options.stack) ?? context.env['LAB_STACK'];

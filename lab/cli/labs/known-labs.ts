@@ -49,7 +49,7 @@ export async function describedUnfinishedLabs(
 }
 
 export function unfinishedNote(name: string): string {
-  return `lab ${name} is unfinished, and its machines may be running; if its start has failed or was interrupted, repeat it, or run 'lab down ${name}'`;
+  return `cluster ${name} is unfinished, and its machines may be running; if its start has failed or was interrupted, repeat it, or run 'lab down ${name}'`;
 }
 
 /** Returns the user's Vagrantfile, if the lab is a project of theirs. */

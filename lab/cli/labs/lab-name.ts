@@ -11,7 +11,7 @@ const validName = /^[a-z0-9][a-z0-9-]{0,30}$/;
 export function checkedName(name: string): string {
   if (validName.test(name)) return name;
   throw new UsageError(
-    `${inQuotes(name)} is not a valid name for a lab`,
+    `${inQuotes(name)} is not a valid name for a cluster`,
     'use up to 31 lower-case letters, digits and hyphens; start with a letter or digit',
   );
 }
@@ -44,7 +44,7 @@ export async function labNameOf(nameOrPath: string, cwd: string): Promise<string
   const [first = nameOrPath] = names;
   if (names.length > 1)
     throw new UsageError(
-      `several labs were built from ${inQuotes(nameOrPath)}: ${names.join(', ')}`,
+      `several clusters were built from ${inQuotes(nameOrPath)}: ${names.join(', ')}`,
       `name one of them, e.g. --name ${first}`,
     );
   return first;

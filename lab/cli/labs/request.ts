@@ -149,7 +149,7 @@ function ensureProjectIsUsable(
     );
   if (existing === undefined || existing.description.ownStack?.file === file) return;
   const { name, stack } = existing.description;
-  throw new UsageError(`there is a lab ${name} already, for ${stack}`, 'choose another name with --name');
+  throw new UsageError(`there is a cluster ${name} already, for ${stack}`, 'choose another name with --name');
 }
 
 async function providerFor(
@@ -218,7 +218,7 @@ async function chooseProvider(
   if (asked === undefined || asked.name === existingProvider)
     return asked ?? { name: existingProvider, why: 'the existing lab uses it' };
   throw new UsageError(
-    `lab ${name} already exists with provider ${existingProvider}, so it cannot use ${asked.name} (${asked.why})`,
+    `cluster ${name} already exists with provider ${existingProvider}, so it cannot use ${asked.name} (${asked.why})`,
     `remove it with 'lab down ${name} --purge', or choose another name with --name`,
   );
 }
@@ -260,12 +260,12 @@ export async function existingLab(context: CliContext, options: GlobalOptions): 
   if (failed !== undefined && (wanted !== undefined || names.length === 0)) throw new RemovedLabError(failed);
   if (names.length === 0)
     throw new UsageError(
-      `there is no lab${wanted === undefined ? '' : ` ${inQuotes(wanted)}`} in ${home}`,
+      `there is no cluster${wanted === undefined ? '' : ` ${inQuotes(wanted)}`} in ${home}`,
       "start one with 'lab up <stack>', or change to the folder in which you started it",
     );
   if (wanted === undefined)
-    throw new UsageError(`there are several labs: ${names.join(', ')}`, 'choose one with --name');
-  throw new UsageError(`there is no lab ${inQuotes(wanted)} in ${home}`, didYouMean(wanted, names));
+    throw new UsageError(`there are several clusters: ${names.join(', ')}`, 'choose one with --name');
+  throw new UsageError(`there is no cluster ${inQuotes(wanted)} in ${home}`, didYouMean(wanted, names));
 }
 
 export async function specOf(lab: DescribedLab, context: CliContext): Promise<LabSpec> {

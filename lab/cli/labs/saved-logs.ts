@@ -17,7 +17,7 @@ export class RemovedLabError extends UsageError {
 
   constructor(lab: string) {
     super(
-      `the start of lab ${lab} did not finish, and its machines have been removed`,
+      `the start of cluster ${lab} did not finish, and its machines have been removed`,
       `'lab logs --name ${lab}' shows their logs; 'lab up' leaves the machines running if the start fails`,
     );
     this.lab = lab;

@@ -50,7 +50,7 @@ export async function writeSeriesPages(
       if (options.json !== true)
         print(
           context,
-          `Series:  ${displayPath(context, join(results, file))} (${counted(own.length, 'drill')})`,
+          `Series:  ${displayPath(context, join(results, file))} (${counted(own.length, 'measurement')})`,
         );
     }
   } catch (error) {

@@ -50,7 +50,7 @@ export async function withRunner<T>(
       },
       writePage,
       remove: (spec, progress) =>
-        pool?.forget(spec) ?? progress.step('remove the lab', () => down(spec, { purge: true })),
+        pool?.forget(spec) ?? progress.step('remove the cluster', () => down(spec, { purge: true })),
     });
   } finally {
     await using cleanup = new AsyncDisposableStack();

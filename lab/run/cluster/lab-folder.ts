@@ -204,7 +204,7 @@ export async function lockLab(directory: string, purpose: string): Promise<Lock>
   await makeFolder(directory, { mode: 0o700 }).catch(async (error: unknown) => {
     throw await inaccessible(dirname(directory), error);
   });
-  return await holdLock(lockFile(directory), purpose, { what: `lab ${basename(directory)}` });
+  return await holdLock(lockFile(directory), purpose, { what: `cluster ${basename(directory)}` });
 }
 
 /** Runs `work` with the lock of the lab. @throws HostError naming the process that holds the lock */

@@ -47,14 +47,14 @@ export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab & 
   const upCommand = `lab up ${shellQuote(spec.ownStack?.file ?? spec.stack.name)}${nameOption}`;
   const hint = `start it with: ${upCommand}`;
   const stored = (await readLabJson(directoryOf(spec))) ?? (await readUnfinishedJson(directoryOf(spec)));
-  if (stored === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
+  if (stored === undefined) throw new UsageError(`there is no cluster '${spec.name}'`, hint);
   if (isFromOlderVersion(stored))
     throw new InfrastructureError(
-      `lab '${spec.name}' was built by an older version of lab`,
+      `cluster '${spec.name}' was built by an older version of lab`,
       `provision it again with: ${upCommand}`,
     );
   const lab = await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });
-  if (lab === undefined) throw new InfrastructureError(`lab '${spec.name}' is not running`, hint);
+  if (lab === undefined) throw new InfrastructureError(`cluster '${spec.name}' is not running`, hint);
   return disposable(lab);
 }
 
@@ -84,7 +84,7 @@ export async function pristineLab(
     return disposable(lab);
   } catch (error) {
     if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
-    return { why: `the lab did not come up: ${error.message}`, logs };
+    return { why: `the cluster did not come up: ${error.message}`, logs };
   }
 }
 

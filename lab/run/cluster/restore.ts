@@ -30,11 +30,12 @@ export async function tryRestore(
   for (let attempt = 1; attempt <= maxAttempts; attempt++) {
     try {
       const lab = await provider.restore(request, snapshot, progress, signal);
-      if (lab === undefined) progress.note('its snapshot is missing or is not compatible with this host');
+      if (lab === undefined)
+        progress.note('the frozen cluster is missing or is not compatible with this host');
       return lab;
     } catch (error) {
       if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
-      progress.note(`cannot restore its snapshot: ${error.message}`);
+      progress.note(`cannot restore the frozen cluster: ${error.message}`);
       if (error instanceof UnusableSnapshotError) {
         if (error.hint !== undefined) progress.note(error.hint);
         return undefined;
@@ -49,7 +50,7 @@ export async function tryRestore(
 function ensureNotOverloaded({ name }: LabRequest, loadPerCore: number): void {
   if (loadPerCore <= overloadPerCore) return;
   throw new HostError(
-    `lab ${name} was not restored in time, while this host had a load of ${loadPerCore.toFixed(1)} for each core`,
-    "its snapshot is kept; try again when the host is less busy, or rebuild it with 'lab up --fresh'",
+    `cluster ${name} was not restored in time, while this host had a load of ${loadPerCore.toFixed(1)} for each core`,
+    "the frozen cluster is kept; try again when the host is less busy, or rebuild it with 'lab up --fresh'",
   );
 }

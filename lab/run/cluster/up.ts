@@ -105,7 +105,7 @@ export async function bringUp(
       try {
         const health = await stack.health(running, settings, { thorough: false, isStarting: true, signal });
         if (health.every((condition) => condition.ok)) return outcome('attached', { lab: running, health });
-        progress.note(`the running lab is not healthy: ${problemsOf(health).join('; ')}`);
+        progress.note(`the running cluster is not healthy: ${problemsOf(health).join('; ')}`);
       } catch (error) {
         running.close();
         throw error;
@@ -129,7 +129,7 @@ export async function bringUp(
   // same result.
   built.lab.close();
   const restored = await restore(startup, healthySnapshot);
-  if (restored === undefined) throw new InfrastructureError('the new lab cannot be restored');
+  if (restored === undefined) throw new InfrastructureError('the new cluster cannot be restored');
   return outcome('provisioned', restored);
 }
 

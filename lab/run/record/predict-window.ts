@@ -68,8 +68,8 @@ export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings)
       mostSeconds: (outageSeconds) => outageSeconds + 5,
       grows: window.outageMs !== undefined,
       from: hasReplicas(stack.faultTargets(settings))
-        ? 'the back-off of TCP, and the time for which DRBD blocks writes while it reconnects'
-        : 'the back-off of TCP',
+        ? 'TCP backoff, and the time for which DRBD blocks writes while it reconnects'
+        : 'TCP backoff',
     },
     settings: [],
   };

@@ -217,10 +217,10 @@ function graceTerms({ graceSeconds }: NfsTimes, reconnectSeconds: number): Budge
  * phase.
  */
 export const clientTimers = {
-  backOff: 'the back-off of TCP',
-  retransmission: 'the back-off of TCP; see docs/guides/portblock.md',
-  despitePortblock: 'the back-off of TCP; portblock did not reset this connection',
-  connecting: 'the back-off of TCP for a new connection',
+  backOff: 'TCP backoff',
+  retransmission: 'TCP backoff; see docs/guides/portblock.md',
+  despitePortblock: 'TCP backoff; portblock did not reset this connection',
+  connecting: 'TCP backoff for a new connection',
   refused: 'a fixed pause of 3 s after a refused connection',
   resentAfterTimeo: (timeo: string) => `timeo=${timeo}: the request arrived, but got no answer`,
   reconnectedAfterTimeo: (timeo: string) => `timeo=${timeo} and retrans: the client opened a new connection`,

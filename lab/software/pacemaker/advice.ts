@@ -14,7 +14,7 @@ export function addressLast(settings: Settings): Advice | undefined {
   return {
     ...newValue('order', 'article', 'export-before-address'),
     reason: 'writes failed with EACCES, because the address starts before the export and stops after it',
-    risk: 'the stall is longer, because clients wait for the back-off of TCP, and a soft mount may give up',
+    risk: 'the stall is longer, because clients wait for TCP backoff, and a soft mount may give up',
     source: 'SUSE, Highly Available NFS Storage with DRBD and Pacemaker',
   };
 }

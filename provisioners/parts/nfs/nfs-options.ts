@@ -1,7 +1,7 @@
 import { maxTimeo, parseOptions } from '../../../lab/software/nfs/timers.ts';
 
 /** Debian 12 sets CONFIG_NFS_DISABLE_UDP_SUPPORT, which exists since Linux 5.6. */
-const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the stall budget assumes TCP';
+const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the limit for a stall assumes TCP';
 /** Options of the separate mount and lock protocols, which NFSv4 does not have. */
 const v3OnlyOptions = ['mountport', 'mountproto', 'mounthost', 'mountvers', 'lock', 'nolock', 'local_lock'];
 const v4OnlyOptions = ['clientaddr', 'migration', 'nomigration'];

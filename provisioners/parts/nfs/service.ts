@@ -92,7 +92,7 @@ export function nfsClients(mountPoint: string, recordsFolder: string, setup: Nfs
   return {
     workload: { kind: 'nfs-append', directory, intervalMs: setup.intervalMs },
     phases: (server) => {
-      const timeo = `timeo=${nfsTimeouts(setup.options).timeoSeconds * 10} of the mount, and the back-off of TCP`;
+      const timeo = `timeo=${nfsTimeouts(setup.options).timeoSeconds * 10} of the mount, and TCP backoff`;
       const reconnect = phase('reconnect', {
         governedBy: setup.resetsTcp === true ? resetByServer : timeo,
         timer: setup.resetsTcp === true ? 'reset' : 'timeo',

@@ -63,9 +63,9 @@ export function powerSwitchDelays(settings: Settings): FenceDelay[] {
 export function standInFor(device: FenceDevice): string {
   const { type } = device;
   const texts: Record<FenceMethod, string> = {
-    power: `the lab's power switch replaces ${type}, with your delays. It takes fence.actSeconds, and needs no power.`,
-    storage: `the lab's power switch replaces ${type}, which would leave the server running.`,
-    login: `the lab's power switch replaces ${type}. Like that, it cannot stop a server that does not accept a login.`,
+    power: `a simulated power switch replaces ${type}, with your delays. It takes fence.actSeconds, and needs no power.`,
+    storage: `a simulated power switch replaces ${type}, which would leave the server running.`,
+    login: `a simulated power switch replaces ${type}. Like that, it cannot stop a server that does not accept a login.`,
     'crash-dump': 'twins write no crash dumps, so this device fails.',
     operator: `nobody confirms a fencing in a twin, so ${type} fails.`,
     pretends: `like ${type}, this device reports success and switches nothing off.`,

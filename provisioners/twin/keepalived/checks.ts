@@ -67,7 +67,7 @@ function replacedScript(
   if (layout.serviceType.protocol === 'records' && keepsNoData(layout.configuration))
     return replacedBy(
       '/usr/bin/pgrep -f [r]ecord-server',
-      `The check ${name} tests the lab's stand-in server instead.`,
+      `The check ${name} tests the twin's stand-in server instead.`,
     );
   const lines = linesRunBy(keepalived, command);
   const lacking = probesIn(lines).find((probe) => !isInTwin(layout, probe));

@@ -95,7 +95,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   if (fences(settings) && !hasSbd && resourcesOf(layout.configuration, 'fence').length === 0) {
     layout.addCaveat(
       layout.mainFile,
-      "Fencing is on without a device, so the twin gets the lab's power switch.",
+      'Fencing is on without a device, so the twin gets a simulated power switch.',
       { what: 'a fence device that your files lack', when: always },
     );
     const device = setAgent(element('primitive', { id: 'lab-fence' }), 'stonith:fence_lab');

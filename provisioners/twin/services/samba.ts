@@ -83,9 +83,7 @@ export function sambaClientSetup(layout: Layout, clients: Client[]): ClientSetup
 function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | 'timing'> {
   const governedBy = `smb.echoInterval=${echoSeconds}`;
   return {
-    phases: () => [
-      phase('reconnect', { governedBy: `${governedBy}, and the back-off of TCP`, timer: 'retry' }),
-    ],
+    phases: () => [phase('reconnect', { governedBy: `${governedBy}, and TCP backoff`, timer: 'retry' })],
     terms: (downtimeSeconds) => [
       {
         name: 'back-off of the clients',

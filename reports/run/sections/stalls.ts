@@ -172,10 +172,10 @@ function budgetGroup({ budget }: Window, seconds: number): Content {
   const terms = budget.terms.map((term) => [strong(roundSeconds(term.seconds)), ' ', term.from]);
   const content = [
     figure(budgetMeter(share)),
-    paragraph(`${percent(share)} of the budget of ${roundSeconds(budget.seconds)}`, {
-      lead: share > 1 && toned('fail', 'Over budget: '),
+    paragraph(`${percent(share)} of the limit of ${roundSeconds(budget.seconds)}`, {
+      lead: share > 1 && toned('fail', 'Over the limit: '),
     }),
-    folded('How the budget is calculated', list(terms, { look: 'terms' })),
+    folded('How the limit is calculated', list(terms, { look: 'terms' })),
   ];
   return group(content, { look: 'budget' });
 }

@@ -22,7 +22,7 @@ describe('lab down, of a lab that did not come up', () => {
       expect((await runLab(folder, ['down', 'one'])).code).to.equal(64);
       expect(existsSync(logs)).to.equal(true);
       const { code, stdout } = await runLab(folder, ['down', 'one', '--purge']);
-      expect([code, stdout]).to.deep.equal([0, 'the lab was not running\ndeleted: one\n']);
+      expect([code, stdout]).to.deep.equal([0, 'the cluster was not running\ndeleted: one\n']);
       expect([existsSync(logs), existsSync(other)]).to.deep.equal([false, true]);
       expect((await runLab(folder, ['down', 'one', '--purge'])).code).to.equal(64);
     }));
@@ -72,11 +72,11 @@ describe('lab down --purge, of labs that were built from folders', () => {
       expect(labsIn(folder)).to.deep.equal([]);
     }));
 
-  it('refuses a path from which several labs were built', () =>
+  it('refuses a path from which several clusters were built', () =>
     inFolder(async (folder) => {
       await makeLabs(folder, { another: 'web', web: 'web' });
       const { code, stderr } = await runLab(folder, ['down', './web', '--purge']);
-      expect(stderr).to.contain("several labs were built from './web': another, web");
+      expect(stderr).to.contain("several clusters were built from './web': another, web");
       expect([code, labsIn(folder)]).to.deep.equal([64, ['another', 'web']]);
     }));
 

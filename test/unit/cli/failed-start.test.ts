@@ -53,6 +53,6 @@ describe('an unfinished lab', () => {
         snapshot: null,
       });
       expect((await runLab(folder, ['ssh', 'nfs03'])).stderr).to.include("one has no node 'nfs03'");
-      expect((await runLab(folder, ['ssh', 'nfs01'])).stderr).to.include("lab 'one' is not running");
+      expect((await runLab(folder, ['ssh', 'nfs01'])).stderr).to.include("cluster 'one' is not running");
     }));
 });

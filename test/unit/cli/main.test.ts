@@ -93,9 +93,9 @@ describe('lab list', () => {
     inFolder(async (folder) => {
       expect((await runLab(folder, ['list', 'labs'])).stdout).to.equal('no labs\n');
       expect((await runLab(folder, ['list', 'runs'])).stdout).to.equal('no runs\n');
-      expect((await runLab(folder, ['status'])).stdout).to.match(/^no labs in /);
+      expect((await runLab(folder, ['status'])).stdout).to.match(/^no clusters in /);
       const unchecked = await runLab(folder, ['status', '--health', '--name', 'typo']);
-      expect(unchecked.stdout).to.match(/^no lab called typo in /);
+      expect(unchecked.stdout).to.match(/^no cluster called typo in /);
       expect(unchecked.code).to.equal(2);
     }));
 });

@@ -153,7 +153,7 @@ describe('a lab through Vagrant, on the command line', () => {
       expect((await lab(['status'])).stdout).to.match(/one +heartbeat-sarge +current +libvirt +running/);
       const { stderr } = await lab(['ssh', 'nfs01']);
       expect(stderr)
-        .to.include("lab 'one' was built by an older version of lab")
+        .to.include("cluster 'one' was built by an older version of lab")
         .and.include('hint: provision it again with: lab up heartbeat-sarge --name one');
     }),
   );
@@ -222,7 +222,7 @@ describe('a lab through Vagrant, on the command line', () => {
       await rename(old, join(folder, 'moved'));
       for (const flags of [['--purge'], []]) {
         const { stdout, stderr } = await lab(['down', '--all', ...flags]);
-        expect(stdout).to.equal('no lab was stopped\n');
+        expect(stdout).to.equal('no cluster was stopped\n');
         expect(stderr).to.include(`${old} was moved or deleted`);
       }
       await rename(join(folder, 'moved'), join(home, 'one'));
@@ -238,7 +238,7 @@ describe('a lab through Vagrant, on the command line', () => {
         const { stdout, stderr } = await lab([command]);
         expect(stdout + stderr)
           .to.include("'lab down half")
-          .and.not.include('no lab');
+          .and.not.match(/no cluster(?! needs)/);
       }),
     );
 
@@ -298,7 +298,7 @@ describe('a lab through Vagrant, on the command line', () => {
           '--provider',
           'virtualbox',
         ]);
-        expect(stderr).to.include(`lab ${name} already exists with provider libvirt`);
+        expect(stderr).to.include(`cluster ${name} already exists with provider libvirt`);
         expect(stderr).to.match(/hint: remove it with 'lab down \w+ --purge'/);
         expect(code).to.equal(64);
       }
@@ -437,7 +437,7 @@ describe('a lab through Vagrant, on the command line', () => {
       expect(await readFile(join(folder, ids[0]), 'utf8')).to.equal('shut off\n');
       expect([existsSync(far), await vagrant()]).to.deep.equal([true, []]);
       expect((await knownVagrantLabs()).map(({ directory }) => directory)).to.deep.equal([far]);
-      expect((await lab(['down', '--all'])).stdout).to.equal('no lab was running\n');
+      expect((await lab(['down', '--all'])).stdout).to.equal('no cluster was running\n');
     }),
   );
 

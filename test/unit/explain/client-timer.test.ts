@@ -12,7 +12,7 @@ const kinds = {
   fin: 'connection-closed',
   accept: 'connection-accepted',
 } as const;
-const anyTimer = 'timeo=600 of the mount, and the back-off of TCP';
+const anyTimer = 'timeo=600 of the mount, and TCP backoff';
 
 /** The service is back after 11 s. @param segments as `again 6.6, reset 13.3` */
 function timer(segments: string, governedBy = anyTimer, subject = 'sv01') {
@@ -38,9 +38,9 @@ function timer(segments: string, governedBy = anyTimer, subject = 'sv01') {
 
 describe('the timer that ended the wait of a client', () => {
   for (const [segments, expected] of [
-    ['again 6.6, again 13.3, reset 13.301, syn 13.302', 'the back-off of TCP; see docs/guides/portblock.md'],
+    ['again 6.6, again 13.3, reset 13.301, syn 13.302', 'TCP backoff; see docs/guides/portblock.md'],
     ['syn 10, reset 10.01, syn 13', 'a fixed pause of 3 s'],
-    ['syn 8, syn 9, syn 15', 'the back-off of TCP for a new connection'],
+    ['syn 8, syn 9, syn 15', 'TCP backoff for a new connection'],
     ['again 6.6, syn 60', 'timeo=600 and retrans'],
     ['reset 60.08, syn 60.081', 'timeo=600: the request arrived, but got no answer'],
     ['ask 60, reset 60.001, syn 60.002', 'timeo=600: the request arrived, but got no answer'],
@@ -60,7 +60,7 @@ describe('the timer that ended the wait of a client', () => {
   it('is the reset by portblock only if that came before the next retransmission', () => {
     expect(timer('again 6.6, reset 11.1, syn 11.101', resetByServer)).to.equal(resetByServer);
     expect(timer('again 13.3, reset 13.301, syn 13.302', resetByServer)).to.equal(
-      'the back-off of TCP; portblock did not reset this connection',
+      'TCP backoff; portblock did not reset this connection',
     );
   });
 

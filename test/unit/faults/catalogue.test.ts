@@ -112,8 +112,8 @@ describe('lab inject and lab heal', () => {
       ['inject', 'halt', 'nfs01', '--for', 'ever'],
       "--for: 'ever' is not a valid duration",
     ],
-    ['a lab that is not there', ['inject', 'halt', 'nfs01'], 'there is no lab'],
-    ['nothing to heal', ['heal'], 'there is no lab'],
+    ['a lab that is not there', ['inject', 'halt', 'nfs01'], 'there is no cluster'],
+    ['nothing to heal', ['heal'], 'there is no cluster'],
   ];
   for (const [what, argv, message] of refused)
     it(`end with 64 for ${what}`, async () => {

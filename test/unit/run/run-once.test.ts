@@ -184,7 +184,7 @@ describe('a run of a scenario', () => {
         breakpoint: { atMs: 0, pause: atBreakpoint },
       },
     );
-    expect(seen).to.deep.equal([`lab one is in use by process ${process.pid} (running test)`, 'free']);
+    expect(seen).to.deep.equal([`cluster one is in use by process ${process.pid} (running test)`, 'free']);
   });
 
   it('waits before its first fault as long as was drawn, and only there, and keeps what the draw follows from', async () => {
@@ -513,7 +513,7 @@ describe('a run of a scenario', () => {
     });
     fake.consoles.set('nfs01', 'Kernel panic');
     const { record, directory } = await run(scenario(() => Promise.resolve()));
-    expect(record.broken).to.include('the lab did not come up: ').and.include('nfs01 died');
+    expect(record.broken).to.include('the cluster did not come up: ').and.include('nfs01 died');
     expect(record.files).to.include.members(['nodes/nfs01/console.log', 'nodes/nfs02/ha-log']);
     expect(readFileSync(join(directory, 'nodes/nfs01/console.log'), 'utf8')).to.equal('Kernel panic');
     expect(readFileSync(join(directory, 'nodes/nfs02/ha-log'), 'utf8')).to.equal('a log');

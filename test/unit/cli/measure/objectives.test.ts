@@ -63,7 +63,7 @@ describe('a drill with objectives', function () {
       ]);
       await measure(`web1:${share}`, '--name', 'Elsewhere');
 
-      const [, file = ''] = /Series: {2}lab-results\/(\S+) \(2 drills\)/.exec(strict.stdout) ?? [];
+      const [, file = ''] = /Series: {2}lab-results\/(\S+) \(2 measurements\)/.exec(strict.stdout) ?? [];
       const { code, stdout } = await runLab(folder, ['report', lenient.record.id, `lab-results/${file}`]);
       expect(code, stdout).to.be.below(3);
       for (const place of ['lab-results', 'reports']) {

@@ -127,7 +127,7 @@ describe('the rows of the front page', function () {
       writeFileSync(join(results, 'series-mine.html'), '<title>Mine</title>');
       await runLab(folder, ['report', ...ids]);
       expect(await rowsOf(folder, 'series')).to.deep.equal([
-        { title: `Drills of ${target}`, date: '2026-07-01T00:00:00Z', verdict: undefined, details: [] },
+        { title: `Measurements of ${target}`, date: '2026-07-01T00:00:00Z', verdict: undefined, details: [] },
       ]);
     }));
 

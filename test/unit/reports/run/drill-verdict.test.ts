@@ -52,7 +52,7 @@ describe('the verdict of a drill', () => {
   it('is unknown if it was cut short, and confirms no objective', () => {
     const record = judged(exampleMeasurement({ endedBy: 'interrupt', cutShortBy: 'SIGHUP' }));
     expect([record.verdict, recoveryTimeOf(record).isMet]).to.deep.equal(['unknown', undefined]);
-    expect(verdictSentence(record)).to.match(/^The drill was cut short by SIGHUP/);
+    expect(verdictSentence(record)).to.match(/^The measurement was cut short by SIGHUP/);
   });
 });
 

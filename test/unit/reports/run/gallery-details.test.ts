@@ -96,7 +96,7 @@ describe('the report of a real failure', () => {
   it('has the cause in the message of the check, which nights show', () => {
     const { message } =
       galleryRun('busy-mount').checks.find(({ name }) => name === 'stall-within-budget') ?? {};
-    expect(message).to.match(/over the budget of 22\.0 s, because the stop of files on app1 times out/);
+    expect(message).to.match(/over the limit of 22\.0 s, because the stop of files on app1 times out/);
   });
 
   it('gives a hunt the cause of the stall that failed, not that of the longest', () => {

@@ -57,7 +57,7 @@ describe('the report of a measurement of a real cluster', () => {
       'Recovery point 0 s',
     ])
       expect(words).to.contain(fact);
-    expect(pageWords(renderHtml(measured('pacemaker-firewall')))).to.not.match(/budget|14400/);
+    expect(pageWords(renderHtml(measured('pacemaker-firewall')))).to.not.match(/budget|% of the limit|14400/);
   });
 
   it('names no phase and no cause without the servers', () => {
@@ -125,7 +125,7 @@ describe('a real cluster beside a run in a lab', () => {
 
   it('has the same reasons in either order', () => {
     const reasons = compareRuns(compared(inLab), compared(real)).reasons;
-    expect(reasons?.[0]).to.equal("The real cluster's stall lasted 1.6 s longer than the lab's.");
+    expect(reasons?.[0]).to.equal("The real cluster's stall lasted 1.6 s longer than the test cluster's.");
     expect(compareRuns(compared(real), compared(inLab)).reasons).to.deep.equal(reasons);
   });
 

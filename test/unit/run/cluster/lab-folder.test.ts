@@ -133,7 +133,7 @@ describe('the labs of a folder', () => {
     const directory = folderOf('one');
     await withLock(directory, 'first', async () => {
       const error = await failureOf(withLock(directory, 'second', () => Promise.resolve()));
-      expect(error.message).to.include('lab one is in use by');
+      expect(error.message).to.include('cluster one is in use by');
     });
     await failureOf(withLock(directory, 'third', () => Promise.reject(new Error('broken'))));
     expect(await withLock(directory, 'fourth', () => Promise.resolve(4))).to.equal(4);
