@@ -168,7 +168,7 @@ export function nodeNamed<T extends { name: string }>(nodes: readonly T[], name:
   const found = nodes.find((node) => node.name === name);
   if (found !== undefined) return found;
   const names = nodes.map((node) => node.name);
-  throw new UsageError(`there is no node ${JSON.stringify(name)} in this lab`, didYouMean(name, names));
+  throw new UsageError(`there is no node ${JSON.stringify(name)} in this cluster`, didYouMean(name, names));
 }
 
 export function serversOf(topology: Topology): Node[] {

@@ -158,7 +158,7 @@ async function restore(
   if (stored.stateVersion !== (await savedStateFormat(stored.accelerator))) return undefined;
   const machines = await withPossibleFlushes(stored, options, progress);
   const place = await placeOf(options.home, request, machines);
-  return await progress.step('restore the frozen lab', async () => {
+  return await progress.step('restore the frozen cluster', async () => {
     for (const { name } of request.topology.nodes) await endMachine(machineSockets(place.runtime, name));
     // Restart the fabric (the virtual switch), so that its clock starts at 0 and it has no rules or learned
     // addresses.

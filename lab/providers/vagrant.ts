@@ -165,7 +165,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
         if (!evenBroken) return undefined;
         const lost = request.topology.nodes.find(({ name }) => (states.get(name) ?? 'missing') === 'missing');
         const why = lost ? `the machine ${lost.name} is missing` : 'its vagrant.json is missing or invalid';
-        throw new InfrastructureError(`lab '${request.name}' is incomplete: ${why}`, 'run lab up');
+        throw new InfrastructureError(`cluster '${request.name}' is incomplete: ${why}`, 'run lab up');
       }
       return await open(setup);
     },

@@ -44,7 +44,7 @@ function shorterHeadStart(record: RunRecord): Change | undefined {
   return {
     ...newValue(name, from, `${server}${safeSeconds}${unit}`),
     reason: 'the standby waited longer than a fencing race needs',
-    risk: `the head start in a fencing race exceeds the device's ${deviceSeconds} s by only ${safeSeconds - deviceSeconds} s`,
+    risk: `less margin in a fencing race: ${safeSeconds - deviceSeconds} s instead of ${Number(seconds) - deviceSeconds} s`,
     source: 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay',
     purpose: 'stall',
     riskShowsIn: 'cut',

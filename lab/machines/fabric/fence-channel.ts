@@ -106,7 +106,7 @@ export function createFenceQueue(
     if (waiting >= maxWaiting) throw new UsageError('too many requests are waiting');
     if (request.action === 'list') return await inTurn(() => Promise.resolve(servers.join(' ')));
     const { node } = request;
-    if (!servers.includes(node)) throw new UsageError(`there is no server ${node} in this lab`);
+    if (!servers.includes(node)) throw new UsageError(`there is no server ${node} in this cluster`);
     if (request.action === 'status') return (await inTurn(() => switchPower(node, 'status'))).state;
     if (node === asker) throw new UsageError(`${asker} cannot fence itself`);
     if ('delayMs' in request) {

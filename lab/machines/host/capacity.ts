@@ -78,7 +78,7 @@ export function shortages(
   if (capacity.memoryMib < needed.memoryMib)
     found.push({
       why: `not enough memory: the cluster needs ${needed.memoryMib} MiB, but only ${capacity.memoryMib} MiB are free`,
-      hint: "close other programs, or stop your other labs with 'lab down --all'",
+      hint: "close other programs, or stop your other clusters with 'lab down --all'",
     });
   if (!needed.imageIsBuilt && capacity.cacheMib < imageSpaceMib)
     noSpace(folders.cache, 'the system image', imageSpaceMib, capacity.cacheMib, 'set XDG_CACHE_HOME');

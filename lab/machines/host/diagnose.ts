@@ -186,7 +186,7 @@ function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Find
       'memory',
       capacity.memoryMib,
       neededMemoryMib,
-      "close other programs, or stop other labs with 'lab down --all'",
+      "close other programs, or stop other clusters with 'lab down --all'",
     ),
     capacityRow(
       `disk for images (${folders.cache})`,
@@ -195,7 +195,7 @@ function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Find
       'free some space, or set XDG_CACHE_HOME to a folder on a larger disk',
     ),
     capacityRow(
-      `disk for labs (${folders.labs})`,
+      `disk for clusters (${folders.labs})`,
       capacity.labsMib,
       labSpaceMib,
       "free some space, e.g. with 'lab down --all --purge'",

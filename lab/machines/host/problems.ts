@@ -14,7 +14,7 @@ const hints: readonly [RegExp, string][] = [
   [/failed to initialize kvm/, 'run lab doctor to check KVM'],
   [
     /Cannot allocate memory|VERR_NO_(?:LOW_|PAGE_)?MEMORY|HostMemoryLow/,
-    "close other programs, or stop your other labs with 'lab down --all'",
+    "close other programs, or stop your other clusters with 'lab down --all'",
   ],
   [/No space left on device|Disk quota exceeded|VERR_DISK_FULL/, 'free some disk space'],
   [/Too many open files/, 'raise the limit of open files (ulimit -n)'],

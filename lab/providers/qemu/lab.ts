@@ -166,7 +166,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     console: lastLines,
     consoleBytes: (node) => consoleBytes(nodeFiles(state, node).console),
     snapshot: async (name, progress, signal) => {
-      await progress.step('freeze the lab', async () => {
+      await progress.step('freeze the cluster', async () => {
         const qmps = new Map<string, Qmp>();
         for (const node of names) qmps.set(node, await monitorOf(node));
         if (signal.aborted) throw new InterruptedError();

@@ -148,7 +148,7 @@ const knownFailures = [
   ],
   [
     /(Domain|VM)NameExists|domain about to create is already taken|another VM with that name already exists|machine with the name '.*' already exists|VERR_ALREADY_EXISTS/,
-    'machines with these names, or their files, already exist; name this lab differently, e.g. --name lab2',
+    'machines with these names, or their files, already exist; name this cluster differently, e.g. --name lab2',
   ],
   [
     /NetworkAddress|NetworkCollision|InvalidHostSubnet|(Create|Activate|Management)NetworkError|NetworkNotAvailable|NetworkNameAndAddressMismatch|(creating new|activating) network|management network|match with network name|collides with a non-hostonly network/,

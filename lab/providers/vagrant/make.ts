@@ -56,8 +56,9 @@ export async function makeMachines(context: MakeContext): Promise<void> {
   const file = join(directory, 'Vagrantfile');
   const earlierText = await readFile(file, 'utf8').catch(() => text);
   if (earlierText !== text && (await existingMachines(directory, hypervisor.name)).length > 0)
-    await progress.step('remove the old machines of this lab, because its Vagrantfile has changed', (inner) =>
-      destroyMachines(directory, { progress: inner, signal }),
+    await progress.step(
+      'remove the old machines of this cluster, because its Vagrantfile has changed',
+      (inner) => destroyMachines(directory, { progress: inner, signal }),
     );
   for (const { name } of request.topology.nodes)
     await makeFolder(join(directory, 'nodes', name), { mode: 0o700 });

@@ -72,7 +72,9 @@ function isBusy(): boolean {
  */
 export function takePart(clockFile: string, fabric: Sleeper): ClockParticipation {
   if (clockFilesInUse.some((each) => each !== clockFile))
-    throw new InfrastructureError('this process uses another lab in virtual time, which has its own clock');
+    throw new InfrastructureError(
+      'this process uses another cluster in virtual time, which has its own clock',
+    );
   clockFilesInUse.push(clockFile);
   watchIo();
   const file = openSync(clockFile, 'r');

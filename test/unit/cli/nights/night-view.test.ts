@@ -100,7 +100,7 @@ describe('a night as it goes', () => {
     const { text, pass, ...drawn } = view('live', { columns: 100, rows: 40 });
     if (task === undefined) throw new Error('no task');
     drawn.begun?.(task, 1);
-    await drawn.progressOf(task).step('restore the frozen lab', () => {
+    await drawn.progressOf(task).step('restore the frozen cluster', () => {
       pass(12);
       drawn.note('something');
       return Promise.resolve();
@@ -109,7 +109,7 @@ describe('a night as it goes', () => {
     expect(shown).to.contain('night-20261122T010000Z: 0 of 6 runs, about ');
     expect(shown).to.contain('heartbeat-sarge         ▶· ··');
     expect(shown).to.contain(
-      'heartbeat-sarge/hard-halt, run 1 of 2: restore the frozen lab 12 s of about 100 s',
+      'heartbeat-sarge/hard-halt, run 1 of 2: restore the frozen cluster 12 s of about 100 s',
     );
     drawn.ended?.(task, 1, passed);
     drawn.end();

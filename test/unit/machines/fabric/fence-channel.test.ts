@@ -122,8 +122,8 @@ describe('the fence channel', () => {
   });
 
   const refused: [string, string][] = [
-    ['a1 reboot sv01', 'a1 error there is no server sv01 in this lab'],
-    ['a1 off nfs03', 'a1 error there is no server nfs03 in this lab'],
+    ['a1 reboot sv01', 'a1 error there is no server sv01 in this cluster'],
+    ['a1 off nfs03', 'a1 error there is no server nfs03 in this cluster'],
     ['a1 reboot nfs02', 'a1 error nfs02 cannot fence itself'],
     ['a1 explode nfs01', 'a1 error not a request: "a1 explode nfs01"'],
     ['a1 reboot nfs02 3000', 'a1 error nfs02 cannot fence itself'],

@@ -136,7 +136,7 @@ describe('a process that takes part in virtual time', () => {
   it('refuses to follow the clocks of two labs, which would mix up their times', () =>
     inVirtualTime(() => {
       const fabric = { sleep: () => Promise.resolve(), wake: () => Promise.resolve() };
-      expect(() => takePart('/other/clock', fabric)).to.throw('another lab');
+      expect(() => takePart('/other/clock', fabric)).to.throw('another cluster');
       return Promise.resolve();
     }));
 
