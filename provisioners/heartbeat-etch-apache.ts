@@ -19,7 +19,7 @@ import { heartbeat } from './parts/heartbeat/manager.ts';
 import { safeSettings } from './parts/heartbeat/safeguards.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 import { webClients } from './parts/web/web-clients.ts';
-import { stackTitles } from './stack-titles.ts';
+import { stackTitles } from './parts/stack-titles.ts';
 
 /**
  * Apache on DRBD, managed by heartbeat over a crossover cable: "Serveur Linux haute disponibilité" of 2007.

@@ -24,7 +24,7 @@ import { iscsiPort } from './parts/iscsi/iscsi-initiator.ts';
 import { showTarget, targetProblems } from './parts/iscsi/iscsi-target.ts';
 import { nfsdPart } from './parts/nfs/service.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
-import { stackTitles } from './stack-titles.ts';
+import { stackTitles } from './parts/stack-titles.ts';
 
 /** The iSCSI target counts as a part of the service only if haresources lists it. */
 const targetPart: ServicePart = {

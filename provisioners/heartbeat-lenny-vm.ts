@@ -23,7 +23,7 @@ import { fsckReportPage, guestWebRoot } from './parts/vm/vm-guest.ts';
 import { consoleLog, parseConsoleLine } from './parts/vm/vm-host.ts';
 import { httpRequest, webClients } from './parts/web/web-clients.ts';
 import type { StoredAdvice } from '../lab/results/advice.ts';
-import { stackTitles } from './stack-titles.ts';
+import { stackTitles } from './parts/stack-titles.ts';
 
 const { vm, service: address, port } = layout;
 const diskImage = relativeToMount(guest.image, layout);

@@ -15,7 +15,7 @@ import { heartbeat } from './parts/heartbeat/manager.ts';
 import { nfs4TimesOf } from './parts/nfs/nfs-client.ts';
 import { allowsReclaim, nfsService } from './parts/nfs/service.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
-import { stackTitles } from './stack-titles.ts';
+import { stackTitles } from './parts/stack-titles.ts';
 
 /** NFS on DRBD, moved by heartbeat: "Setting Up A Highly Available NFS Server" of 2006. */
 export const heartbeatSarge: Stack = withPeriodEdition(

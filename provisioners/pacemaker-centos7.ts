@@ -26,7 +26,7 @@ import { fences } from './parts/pacemaker/fencing.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
 import { detectMonitorBugCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
-import { stackTitles } from './stack-titles.ts';
+import { stackTitles } from './parts/stack-titles.ts';
 
 /**
  * The resync rate in MiB/s if none is configured, rounded down from the article's status output (1,720

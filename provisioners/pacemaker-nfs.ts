@@ -12,7 +12,7 @@ import { allowsReclaim, exportPart, nfsService } from './parts/nfs/service.ts';
 import { fences } from './parts/pacemaker/fencing.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
 import { mountCommand } from './parts/pacemaker/nfs-cluster.ts';
-import { stackTitles } from './stack-titles.ts';
+import { stackTitles } from './parts/stack-titles.ts';
 
 /**
  * NFS on DRBD, moved by Pacemaker, with fencing: what LINBIT, SUSE and Red Hat recommend. It follows no

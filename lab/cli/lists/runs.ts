@@ -1,4 +1,4 @@
-import { stackTitles } from '../../../provisioners/stack-titles.ts';
+import { stackTitles } from '../../../provisioners/parts/stack-titles.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { openStore } from '../../store/open-store.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { stackTitles } from '../../../provisioners/stack-titles.ts';
+import { stackTitles } from '../../../provisioners/parts/stack-titles.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import type { Stack } from '../../stack.ts';
 import { editionsOf } from '../../stack/editions.ts';

@@ -7,7 +7,7 @@ import { pacemakerNfs } from '../../../provisioners/pacemaker-nfs.ts';
 import { named } from '../../util/input/did-you-mean.ts';
 import type { Stack } from '../../stack.ts';
 
-/** The built-in stacks. When you add one, also list it in stack-titles.ts, and export it from index.ts. */
+/** The built-in stacks. When you add one, also list it in `stackTitles`, and export it from index.ts. */
 export const stacks: readonly Stack[] = [
   pacemakerNfs,
   heartbeatSarge,

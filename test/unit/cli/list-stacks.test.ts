@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { stacks } from '../../../lab/cli/registry/stacks.ts';
-import { stackTitles } from '../../../provisioners/stack-titles.ts';
+import { stackTitles } from '../../../provisioners/parts/stack-titles.ts';
 import { describeRuns, stackRuns, type StackRuns } from '../../../lab/cli/lists/stacks.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { summaryOf } from '../../../lab/results/summarise.ts';
