@@ -102,6 +102,12 @@ const suite = (name, pattern) => [
 ];
 const script = (file, ...args) => [process.execPath, join(folder, 'test', file), ...args];
 const stack = (name) => [`a failover of ${name}`, suite('stacks', `one failover of ${name} `)];
+const otherStacks = [
+  'heartbeat-etch-iscsi',
+  'pacemaker-centos7',
+  'heartbeat-lenny-vm',
+  'heartbeat-etch-apache',
+];
 const lackForWindows = isLinux && hasAllSuites ? lackOfWindowsNode() : undefined;
 const hasWindowsNode = lackForWindows === undefined;
 const windows = [
@@ -135,8 +141,7 @@ const linuxSuites = () => [
     stack('pacemaker-nfs'),
     ...(hasWindowsNode ? [windows] : []),
     ['commands on real machines', suite('e2e')],
-    ...(isComplete ? ['heartbeat-etch-iscsi', 'pacemaker-centos7', 'heartbeat-lenny-vm'].map(stack) : []),
-    stack('heartbeat-etch-apache'),
+    ...(isComplete ? otherStacks.map(stack) : []),
     ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
     ['the packaged agents of Debian 12 and 13', suite('agents')],
     ['the election of keepalived', suite('keepalived')],
