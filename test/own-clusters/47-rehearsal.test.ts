@@ -68,7 +68,7 @@ describe('a change plan with a planted flaw [long]', function () {
     const problem = await problemWith((text) =>
       text.replace('set nfs_server_scope nfs\n', '$&crm resource meta share set priority 5\n'),
     );
-    expect(problem).to.match(/other changes than the patch: it has 'cib share .*name=priority value=5'/);
+    expect(problem).to.match(/other changes than the patch: it has '\+ cib share .*name=priority value=5'/);
   });
 
   it('undoes a failed stage, and stays in maintenance mode with its port open if it cannot', async () => {
