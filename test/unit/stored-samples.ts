@@ -22,6 +22,7 @@ import { inFolder, runLab } from './cli/run-lab.ts';
 export const samples: Record<string, (tools: Tools) => string | Promise<string>> = {
   'hard-halt': () => outputOf('report', storedRun('manual/hard-halt')),
   'hard-halt-explained': () => outputOf('explain', storedRun('manual/hard-halt')),
+  comparison: () => outputOf('compare', storedRun('manual/hard-halt'), storedRun('manual/short-deadtime')),
   'leftover-ban': () => outputOf('report', galleryRun('inspected-leftover-ban')),
   'lost-lock': () => outputOf('report', storedRun('records/schema-17-lost-lock')),
   measurement: () => outputOf('report', storedRun('measurements/heartbeat-halt')),
