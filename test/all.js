@@ -157,12 +157,13 @@ const suites = [
   ...(runsAll ? linuxSuites() : []),
   ['unit tests', [process.execPath, mochaProgram, ...unitFiles]],
 ];
-const lastSuites = runsAll ? withAllSuites(realCluster) : [];
+const lastSuites = runsAll && isComplete ? [realCluster] : [];
 /** What does not apply to this host. It counts neither as passed nor as failed. */
 const notRun = isLinux
   ? withAllSuites(...(hasWindowsNode ? [] : [`${windows[0]}: NOT RUN, ${lackForWindows}`]))
   : [
-      ...withAllSuites('the installed package', realCluster[0]),
+      ...withAllSuites('the installed package'),
+      ...(isComplete ? [realCluster[0]] : []),
       ...linuxSuites().map(([title]) => title),
       `in test/unit, ${unitTests.leftOut.join(', ')}`,
     ].map((title) => `${title}: needs Linux`);

@@ -28,7 +28,7 @@ describe('faults, on a real lab', () => {
   for (const { file, cases } of all)
     cases.forEach(({ what, node, make, broken, ttlMs = shortTtlMs, unsettles = false, endsAlone }, index) => {
       const long = typical.includes(file) && index === 0 ? '' : ' [long]';
-      describe(`${file.replace(/\.ts$/, '')}: ${what}`, () => {
+      describe(`${file.replace(/\.ts$/, '')}: ${what}${long}`, () => {
         let isRestored = false;
         before(async () => {
           // The cuts of an earlier case can add up to more than a timer of DRBD or heartbeat.
@@ -61,7 +61,7 @@ describe('faults, on a real lab', () => {
           await untilBroken(broken, false, showsWithinMs);
         });
 
-        it(`is healed by somebody else after its runner was killed${long}`, async () => {
+        it('is healed by somebody else after its runner was killed', async () => {
           await injectAndDie(file, index, standing.ttlMs, true);
           const here = await lab();
           // A loose cable that nobody moves any more may be in.
@@ -72,7 +72,7 @@ describe('faults, on a real lab', () => {
           expect(await healLab(here, never)).to.be.empty;
         });
 
-        it(`is gone after its runner was killed${long}`, async () => {
+        it('is gone after its runner was killed', async () => {
           const { ttlMs: endsAfterMs } = make(standing);
           await injectAndDie(file, index, ttlMs, endsAfterMs === undefined);
           if (endsAfterMs === undefined) {

@@ -6,7 +6,7 @@ import { lab } from '../e2e/rig.ts';
 import { onShared, shortCut, undisturbedRuns } from './shared-cluster.ts';
 
 describe("a client of one's own, under load", () => {
-  it('has its planted faults reported exactly, and the same run for the same seed', async () => {
+  it('has its planted faults reported exactly, and the same run for the same seed [long]', async () => {
     await undisturbedRuns();
     const client =
       '[ $LAB_CLIENT$LAB_CALL != sv022 ] || { echo planted >&2; exit 7; }; echo $LAB_CALL >>"$LAB_DIRECTORY/$LAB_CLIENT"';

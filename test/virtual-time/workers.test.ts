@@ -57,7 +57,7 @@ describe('runs side by side', () => {
     for (const record of records) await expectUnchanged(record);
   });
 
-  it('lose only the run of a worker that is killed', async () => {
+  it('lose only the run of a worker that is killed [long]', async () => {
     const kill = () => process.kill(workers()[0] ?? NaN, 'SIGKILL');
     const { status, stdout, stderr } = await labWhen(secondMeasures, kill, ...sideBySide);
     expect(status, stderr).to.equal(2);
