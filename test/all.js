@@ -1,6 +1,6 @@
 // `npm test`: installs what is missing, then runs the checks, the unit tests, a failover, a hunt and a twin
-// on real virtual machines. `npm test -- --ci` adds the installed package, Vagrant, VirtualBox, Wine and the
-// other suites on machines. `npm test -- --complete` is the same, with the tests marked "[long]". The speed
+// on real virtual machines. `npm test -- --ci` adds the installed package, VirtualBox, Wine, a tuning and more
+// suites on machines. `npm test -- --complete` adds the slowest ones, and the tests marked "[long]". The speed
 // of the host never changes which tests run. `npm test -- --unit [files]` runs only unit tests. On Windows
 // and macOS, suites that need Linux are named and not run. Suites run side by side, and each prints when it
 // has ended. The output ends with the failures, the time of each suite, and the line "N passed, N failed".
@@ -103,6 +103,7 @@ const suite = (name, pattern) => [
 const script = (file, ...args) => [process.execPath, join(folder, 'test', file), ...args];
 const stack = (name) => [`a failover of ${name}`, suite('stacks', `one failover of ${name} `)];
 const otherStacks = [
+  'pacemaker-nfs',
   'heartbeat-etch-iscsi',
   'pacemaker-centos7',
   'heartbeat-lenny-vm',
@@ -122,6 +123,7 @@ const pages = ['the pages, in Chromium', suite('pages').slice(1)];
 const notInOwnClusters =
   hasAllSuites && !isComplete ? 'a tuning of|examples/keepalived passes' : 'a tuning of';
 const withAllSuites = (...suites) => (hasAllSuites ? suites : []);
+const whenComplete = (...suites) => (isComplete ? suites : []);
 
 /**
  * The suites that lend their clusters come first, then the longest, so that all lanes end at about the same
@@ -138,15 +140,16 @@ const linuxSuites = () => [
   ...withAllSuites(
     ['a tuning', suite('own-clusters', 'a tuning of')],
     ['every fault in a real cluster', suite('contract')],
-    stack('pacemaker-nfs'),
     ...(hasWindowsNode ? [windows] : []),
     ['commands on real machines', suite('e2e')],
-    ...(isComplete ? otherStacks.map(stack) : []),
-    ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
+    ...whenComplete(
+      ...otherStacks.map(stack),
+      ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
+      ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],
+      ['the election of keepalived', suite('keepalived')],
+    ),
     ['the packaged agents of Debian 12 and 13', suite('agents')],
-    ['the election of keepalived', suite('keepalived')],
     ['drills of databases and web services', drills],
-    ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],
     pages,
   ),
 ];
@@ -157,13 +160,13 @@ const suites = [
   ...(runsAll ? linuxSuites() : []),
   ['unit tests', [process.execPath, mochaProgram, ...unitFiles]],
 ];
-const lastSuites = runsAll && isComplete ? [realCluster] : [];
+const lastSuites = runsAll ? whenComplete(realCluster) : [];
 /** What does not apply to this host. It counts neither as passed nor as failed. */
 const notRun = isLinux
   ? withAllSuites(...(hasWindowsNode ? [] : [`${windows[0]}: NOT RUN, ${lackForWindows}`]))
   : [
       ...withAllSuites('the installed package'),
-      ...(isComplete ? [realCluster[0]] : []),
+      ...whenComplete(realCluster[0]),
       ...linuxSuites().map(([title]) => title),
       `in test/unit, ${unitTests.leftOut.join(', ')}`,
     ].map((title) => `${title}: needs Linux`);
