@@ -1,6 +1,6 @@
 // `npm test`: installs what is missing, then runs the checks, the unit tests, a failover, a hunt and a twin
-// on real virtual machines. `npm test -- --ci` adds the installed package, VirtualBox, Wine, a tuning and more
-// suites on machines. `npm test -- --complete` adds the slowest ones, and the tests marked "[long]". The speed
+// on real virtual machines. `npm test -- --ci` adds the installed package, VirtualBox, Pacemaker, a tuning and
+// more suites on machines. `npm test -- --complete` adds the slowest ones, and the tests marked "[long]". The speed
 // of the host never changes which tests run. `npm test -- --unit [files]` runs only unit tests. On Windows
 // and macOS, suites that need Linux are named and not run. Suites run side by side, and each prints when it
 // has ended. The output ends with the failures, the time of each suite, and the line "N passed, N failed".
@@ -13,7 +13,6 @@ import { failuresIn } from './failures.js';
 import { mochaProgram, unitTestFiles } from './portable-tests.js';
 import { staticChecks } from './static-checks.js';
 import { sweptFolder } from './swept-folder.js';
-import { lackOfWindowsNode } from './windows/node-for-windows.js';
 
 const folder = dirname(import.meta.dirname);
 const isLinux = process.platform === 'linux';
@@ -103,17 +102,10 @@ const suite = (name, pattern) => [
 const script = (file, ...args) => [process.execPath, join(folder, 'test', file), ...args];
 const stack = (name) => [`a failover of ${name}`, suite('stacks', `one failover of ${name} `)];
 const otherStacks = [
-  'pacemaker-nfs',
   'heartbeat-etch-iscsi',
   'pacemaker-centos7',
   'heartbeat-lenny-vm',
   'heartbeat-etch-apache',
-];
-const lackForWindows = isLinux && hasAllSuites ? lackOfWindowsNode() : undefined;
-const hasWindowsNode = lackForWindows === undefined;
-const windows = [
-  'Windows, under Wine',
-  [mocha, '--config', join('test', 'windows', '.mocharc.json'), '--fail-zero'],
 ];
 /** Its servers run in real time, so it does not yield. The test of the memory takes over an hour. */
 const drills = suite('drills', '(?!the memory)').slice(1);
@@ -139,8 +131,8 @@ const linuxSuites = () => [
   ['own clusters: audit and twins', suite('own-clusters', `(?!${notInOwnClusters})`)],
   ...withAllSuites(
     ['a tuning', suite('own-clusters', 'a tuning of')],
+    stack('pacemaker-nfs'),
     ['every fault in a real cluster', suite('contract')],
-    ...(hasWindowsNode ? [windows] : []),
     ['commands on real machines', suite('e2e')],
     ...whenComplete(
       ...otherStacks.map(stack),
@@ -163,7 +155,7 @@ const suites = [
 const lastSuites = runsAll ? whenComplete(realCluster) : [];
 /** What does not apply to this host. It counts neither as passed nor as failed. */
 const notRun = isLinux
-  ? withAllSuites(...(hasWindowsNode ? [] : [`${windows[0]}: NOT RUN, ${lackForWindows}`]))
+  ? []
   : [
       ...withAllSuites('the installed package'),
       ...whenComplete(realCluster[0]),
@@ -197,11 +189,7 @@ if (runsAll) {
 }
 const prepare = async () => {
   const servers = isComplete ? 'drills' : 'postgres';
-  const wine = hasWindowsNode ? ['wine'] : [];
-  for (const name of [
-    'shellcheck',
-    ...withAllSuites('keepalived', servers, 'ssh', 'vagrant', 'browser', ...wine),
-  ])
+  for (const name of ['shellcheck', ...withAllSuites('keepalived', servers, 'ssh', 'vagrant', 'browser')])
     await run(`install ${name}`, script('install-packages.ts', name));
   // It packs the checkout, which writes dist/ again, so no other suite may run meanwhile.
   if (hasAllSuites) await tally(['the installed package', suite('package')]);

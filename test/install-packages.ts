@@ -19,7 +19,6 @@ const groups = new Map([
   ['keepalived', needs.keepalivedNeeds],
   ['ssh', needs.sshNeeds],
   ['vagrant', needs.vagrantNeeds],
-  ['wine', needs.wineNeeds],
 ]);
 
 const group = process.argv[2] ?? '';

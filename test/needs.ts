@@ -40,16 +40,6 @@ export const exampleNeeds = needs({ 'ansible-playbook': 'ansible-core', rsync: '
 /** For test:keepalived. */
 export const keepalivedNeeds = needs({ keepalived: 'keepalived', ip: 'iproute2', unshare: 'util-linux' });
 
-/** For test:windows, which also needs Node for Windows. */
-export const wineNeeds = needs({
-  wine: 'wine',
-  '/usr/lib/wine/wine64': 'wine64',
-  // Without it, a program now and then dies at its start, because Linux has put its heap at an address that
-  // Wine needs.
-  '/usr/lib/wine/wine64-preloader': 'wine64-preloader',
-  'x86_64-w64-mingw32-gcc': 'gcc-mingw-w64-x86-64-win32',
-});
-
 /** For test:drills. Only PostgreSQL is used by a test that is not long. */
 const namespaceNeeds = { ip: 'iproute2', unshare: 'util-linux' };
 export const postgresNeeds = needs({ ...namespaceNeeds, pg_ctlcluster: 'postgresql' });

@@ -1,2 +1,0 @@
-export const condaNode: readonly string[];
-export function lackOfWindowsNode(): string | undefined;
