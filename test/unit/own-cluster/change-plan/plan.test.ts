@@ -9,6 +9,7 @@ import {
   triedPartOf,
   type OperatorStep,
 } from '../../../../lab/results/change-plan.ts';
+import { expectGolden } from '../../../golden.ts';
 import { below, edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { inCrm, recipes, onRocky } from '../patch/clusters.ts';
@@ -40,6 +41,11 @@ describe('a change plan', function () {
     for (const { number } of plan.stages)
       expect(ofStage(plan.commands, number)[0]?.title).to.equal('Make a backup');
     expect(plan.commands.every(isTried)).to.equal(true);
+  });
+
+  it('has the scripts of its golden files', async () => {
+    for (const [name, text] of Object.entries(scriptsOf(await wholePlan(lostLocks, 'token=2350'))))
+      expectGolden(`plans/change-plan.${name}.txt`, text);
   });
 
   it('has only steps, checks and scripts that the shell can parse', async () => {
