@@ -58,7 +58,7 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
     );
   };
   const rank = ({ text }: Source): number =>
-    /^\s*global\b/m.test(text) ? 0 : /^\s*common\b/m.test(text) ? 1 : 2;
+    /^[ \t]*global\b/m.test(text) ? 0 : /^[ \t]*common\b/m.test(text) ? 1 : 2;
   const all = preferred.toSorted((a, b) => rank(a) - rank(b));
   const lines = root
     ? follow(root, drbdConf, [])

@@ -18,7 +18,8 @@ import { startedBy } from '../../shell/takeover-commands.ts';
 const systemProgramPath = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;
 const interpreter = /^(?:(?:\S*\/)?(?:sudo|env|(?:ba|da)?sh|perl|python[\d.]*)(?: -[eux]+)* )+/;
 /** Matches the path of a file that a script needs, which the twin must therefore have too. */
-const helperPath = /[^\s"'`=;&|()]*\/[\w.-]+\.sh(?![\w.])|\/(?:etc\/keepalived|usr\/local\/s?bin)\/[\w./-]+/g;
+const helperPath =
+  /(?<![^\s"'`=;&|()])[^\s"'`=;&|()]*\/[\w.-]+\.sh(?![\w.])|\/(?:etc\/keepalived|usr\/local\/s?bin)\/[\w./-]+/g;
 
 export const isOtherLanguage = ({ file, text }: Source): boolean =>
   text.startsWith('#!') ? !/^.*\b(?:ba|da|k|z)?sh\b/.test(text) : /\.(?:py|pl|rb)$/.test(file);

@@ -178,7 +178,7 @@ export function addPcsCommands(text: string, calls: readonly string[]): Splice[]
   if (
     last?.isTopLevel !== true ||
     /^\s|[;&|]/.test(prefix) ||
-    /^\s*(?:done|fi|\})/m.test(text.slice(last.to))
+    /^[ \t]*(?:done|fi|\})/m.test(text.slice(last.to))
   ) {
     const exit = /^exit\b.*\s*$(?![^])/m.exec(text);
     const lines = calls.map((each) => `pcs ${each}`);
