@@ -56,12 +56,18 @@ export function watchdogPropertyOf({ cib }: Configuration): Option | undefined {
   return option === undefined || secondsOf(option.value) === 0 ? undefined : option;
 }
 
+/** The files of SBD override the commands that have once set it up. */
+export function sbdOptionsOf({ cib, sbd }: Configuration): Option[] {
+  return [...(cib?.sbd ?? []), ...sbd];
+}
+
 /**
  * Returns undefined if the servers do not run SBD. Pacemaker sets have-watchdog at run time, so only a live
  * CIB has that property.
  */
 export function sbdOf(configuration: Configuration): Sbd | undefined {
-  const { cib, sbd } = configuration;
+  const { cib } = configuration;
+  const sbd = sbdOptionsOf(configuration);
   const devices = resourcesOf(configuration, 'fence').filter(isSbdDevice);
   const haveWatchdog = optionOf(cib?.properties, 'have-watchdog');
   if (devices.length === 0 && haveWatchdog !== undefined && !isOn(haveWatchdog.value)) return undefined;

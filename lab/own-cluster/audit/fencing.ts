@@ -7,6 +7,7 @@ import {
   priorityDelayOf,
   quorumDeviceOf,
   sbdOf,
+  sbdOptionsOf,
   defaultWatchdogSeconds,
   watchdogPropertyOf,
 } from '../fencing.ts';
@@ -142,12 +143,13 @@ export const fenceDelayTooLong: Rule = (configuration) => {
 
 export const watchdogWithoutSbd: Rule = (configuration) => {
   const property = watchdogPropertyOf(configuration);
-  const sbdTimeout = optionOf(configuration.sbd, 'SBD_WATCHDOG_TIMEOUT');
+  const sbdTimeout = optionOf(sbdOptionsOf(configuration), 'SBD_WATCHDOG_TIMEOUT');
   const hasSbd = sbdOf(configuration) !== undefined;
   if (property === undefined) return [];
   // Without SBD's configuration file, its timeout is unknown. Use 0 then, so that Pacemaker's timeout is
   // never reported as shorter.
-  const timeout = sbdTimeout?.value ?? (configuration.sbd.length > 0 ? String(defaultWatchdogSeconds) : '0');
+  const timeout =
+    sbdTimeout?.value ?? (sbdOptionsOf(configuration).length > 0 ? String(defaultWatchdogSeconds) : '0');
   if (hasSbd && !(secondsOf(property.value) < secondsOf(timeout))) return [];
   return finding('watchdog-without-sbd', 'serious', property.at, {
     message: hasSbd
@@ -179,7 +181,7 @@ export const watchdogShorterThanQdeviceTimeout: Rule = (configuration) => {
   const device = quorumDeviceOf(configuration);
   const seconds = secondsOf(sbd?.watchdog?.value ?? String(defaultWatchdogSeconds));
   if (sbd === undefined || device === undefined || 1000 * seconds >= device.syncMs) return [];
-  const hasSbdFile = configuration.sbd.length > 0;
+  const hasSbdFile = sbdOptionsOf(configuration).length > 0;
   // With a disk, the timeout is in the disk's header. Without one, it is in SBD's configuration file, or else
   // has its default.
   const isTimeoutKnown = sbd.disks.length > 0 ? sbd.watchdog !== undefined : hasSbdFile;

@@ -21,6 +21,8 @@ export interface Cib extends AgentAnswers {
   impliedCorosync: Corosync | undefined;
   /** The commands of pcs that change the quorum options or the quorum device. */
   quorumCommands: PcsCommand[];
+  /** What the commands of pcs set for SBD, under the names of `Configuration.sbd`. */
+  sbd: Option[];
   properties: Option[];
   /** The meta attributes in rsc_defaults. */
   defaults: Option[];

@@ -39,12 +39,16 @@ def from_crmsh():
     # further ones add to it.
     definition = re.compile(r'(node|primitive|group|clone|ms|master|bundle|location|coll?ocation|order|rsc_template|rsc_ticket|tag|alert|'
                             r'role|user|acl_target|acl_group|xml|(fencing_topology|property|rsc_defaults|op_defaults))\s')
-    seen, loaded, later = set(), [], []
+    # Any other command, such as delete, ends a batch of definitions, and so keeps its place among them.
+    seen, batches = set(), [([], [])]
     for number, statement in enumerate(statements):
         found = definition.match(statement)
+        loaded, later = batches[-1]
         (loaded if found and found[2] not in seen else later).append(number)
         if found and found[2]:
             seen.add(found[2])
+        if not found and statement != 'show':
+            batches.append(([], []))
 
     # Without a commit, whose checks need a cluster.
     def configure(commands):
@@ -53,12 +57,19 @@ def from_crmsh():
         return end.returncode == 0, re.sub(r'\x1b\[\d*m', '', end.stderr)
 
     write('/tmp/crm.conf', '[core]\nignore_missing_metadata = yes\n')
-    write('/tmp/configuration', ''.join(statements[each] + '\n' for each in loaded))
-    succeeded, said = configure(['load update /tmp/configuration' if loaded else 'show', *(statements[each] for each in later)])
+    commands = []
+    for index, (loaded, later) in enumerate(batches):
+        write(f'/tmp/batch{index}', ''.join(statements[each] + '\n' for each in loaded))
+        commands += [f'load update /tmp/batch{index}'] if loaded else []
+        commands += [statements[each] for each in later]
+    succeeded, said = configure(commands or ['show'])
     if not succeeded:
         # One by one, crmsh goes on after an error. It names no line, so a command that does not exist follows each.
-        # Primitives come first, because other files may refer to them.
-        numbers = sorted(range(len(statements)), key=lambda number: not re.match(r'(primitive|rsc_template)\s', statements[number]))
+        # In each batch primitives come first, because other files may refer to them.
+        def is_other(number):
+            return not re.match(r'(primitive|rsc_template)\s', statements[number])
+
+        numbers = [number for loaded, later in batches for number in sorted(sorted(loaded + later), key=is_other)]
         for number in numbers:
             # As a command, XML would lose its quotes.
             if statements[number].startswith('xml '):
@@ -134,12 +145,22 @@ def from_pcs():
     def apply(words):
         return constrain(words) if words[0] == 'constraint' else create(words)
 
-    # The names of several scripts need not tell their order, so a command may need one that comes later.
-    numbers = range(len(request['commands']))
-    for _ in range(2):
-        errors = [(number, apply(request['commands'][number])) for number in numbers]
-        refused[:] = [{'number': number, 'error': error} for number, error in errors if error is not None]
-        numbers = [each['number'] for each in refused]
+    def is_accepted(words):
+        ElementTree.parse(cib).write('/tmp/trial.xml')
+        return error_of(words, '/tmp/trial.xml') is None
+
+    # If the result breaks the schema, pcs only prints the whole CIB. So the command is tried without each of its options.
+    def explained(error, words):
+        if 'Unable to update cib' not in error:
+            return error
+        options = [word for word in words if '=' in word][:20]
+        culprit = next((each for each in options if is_accepted([word for word in words if word != each])), None)
+        return f"Error: Unable to update cib, because Pacemaker's schema does not allow {culprit or 'the result'} here"
+
+    for number, words in enumerate(request['commands']):
+        error = apply(words)
+        if error is not None:
+            refused.append({'number': number, 'error': explained(error, words)})
 
 
 # Puts a copy with ids of its own in the place of each reference, as Pacemaker reads it. A pair keeps its own name.

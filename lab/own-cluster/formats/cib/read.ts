@@ -22,9 +22,10 @@ import { corosyncAfter } from '../pcs/corosync.ts';
 import { readPcsScript } from '../pcs/read.ts';
 import { hasPlaceholder } from '../../placeholders.ts';
 import { ensureWithinLimit } from '../../limits.ts';
+import { earlyReferences, inTheirOrder } from '../command-order.ts';
 import { crmshCommands } from '../crmsh/read.ts';
 import { readPcsConfig } from '../pcs/config.ts';
-import type { Cib } from '../../model/cib.ts';
+import type { Cib, PcsCommand } from '../../model/cib.ts';
 
 const Answer = z.union([
   z.object({ error: z.string(), line: z.number().optional() }),
@@ -65,6 +66,7 @@ export async function readCib(
   report.unread.push(...refused.filter((each) => !mayNeedUnreadPart(each)));
   report.unchecked.push(
     ...skipped,
+    ...input.doubtsAboutOrder,
     ...unpushedIn(scripts),
     ...refused.filter(mayNeedUnreadPart).map(({ at }) => ({ text: needsUnreadPart, at })),
   );
@@ -86,6 +88,7 @@ export async function readCib(
     nodes: setup?.nodes ?? nodes,
     impliedCorosync: isSetupFinal ? corosyncAfter(setup, quorumCommands) : undefined,
     quorumCommands,
+    sbd: scripts.flatMap((script) => script.sbd),
     ...options,
     ...constraintsIn(configuration, places),
     errors: errorsIn(verified, places),
@@ -117,6 +120,9 @@ interface Input {
   places: CibPlaces;
   /** Empty unless the files are scripts of pcs. */
   scripts: ReturnType<typeof readPcsScript>[];
+  /** The commands of pcs, or the statements of crmsh. */
+  commands: PcsCommand[];
+  doubtsAboutOrder: Line[];
   /** Set if the file is the output of `pcs config`, which lab turns into XML. */
   pcsConfig: ReturnType<typeof readPcsConfig> | undefined;
 }
@@ -127,7 +133,15 @@ function inputOf(sources: readonly [Source, ...Source[]]): Input {
   const lines = source.kind === 'pcs' ? scripts.flatMap((script) => script.lines) : sources.flatMap(linesOf);
   const places = cibPlaces(lines, firstLineOf(source.file));
   const pcsConfig = source.kind === 'pcs-config' ? readPcsConfig(source) : undefined;
-  return { source, sources, lines, places, scripts, pcsConfig };
+  const given = source.kind === 'crmsh' ? crmshCommands(sources) : scripts.flatMap((each) => each.commands);
+  const { commands, unchecked } = inTheirOrder(given);
+  const shellScripts = sources.filter((each) => each.kind === 'crmsh' && each.lines !== undefined);
+  const doubtsAboutOrder = [
+    ...unchecked,
+    ...shellScripts.flatMap((each) => earlyReferences(crmshCommands([each]))),
+    ...scripts.flatMap((each) => each.overwritten),
+  ];
+  return { source, sources, lines, places, scripts, commands, doubtsAboutOrder, pcsConfig };
 }
 
 /** @param otherNodeCount the number of nodes in the files of Corosync or heartbeat */
@@ -152,10 +166,9 @@ function ensureNotTooLarge({ source, lines, scripts, pcsConfig }: Input, otherNo
 }
 
 /** Lets the tool that owns the format read the input. @throws UnreadableError if it refuses all of it */
-async function parse({ source, sources, places, scripts, pcsConfig }: Input, tools: Tools) {
+async function parse({ source, sources, places, commands, pcsConfig }: Input, tools: Tools) {
   const kind = pcsConfig === undefined ? source.kind : 'cib';
   const text = pcsConfig?.xml ?? sources.map((each) => each.text.replace(/^\s*<\?xml[^>]*>/, '')).join('\n');
-  const commands = kind === 'crmsh' ? crmshCommands(sources) : scripts.flatMap((script) => script.commands);
   const request = { kind, text: kind === 'cib' ? text : '', commands: commands.map(({ words }) => words) };
   const answer = Answer.parse(await tools('read-cib.py', request));
   const tool = kind === 'cib' ? 'Pacemaker' : kind;

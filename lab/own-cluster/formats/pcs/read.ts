@@ -2,11 +2,12 @@ import { madeUpValue } from '../../placeholders.ts';
 import { changesCluster, pcsArgumentsOf } from '../../shell/cluster-commands.ts';
 import { argumentsOf, textsOf, type ShellCommand } from '../../model/shell-command.ts';
 import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../../shell/left-out.ts';
-import type { Line, Place, Source } from '../../source.ts';
+import { firstLineOf, type Line, type Option, type Place, type Source } from '../../source.ts';
 import { withoutSecretsOfScript } from '../../shell/expansions.ts';
 import { isSecretName, secretStandIn, withoutSecrets } from '../../../util/text/secrets.ts';
 import { quorumCommand, unreadOptionsOf } from './corosync.ts';
 import type { PcsCommand } from '../../model/cib.ts';
+import { readSbdCommand } from './sbd.ts';
 import { readSetup, type PcsSetup } from './setup.ts';
 import { memoised } from '../../../util/memoised.ts';
 
@@ -22,6 +23,10 @@ export interface PcsScript {
   setup: PcsSetup | undefined;
   /** The commands that change the quorum options or the quorum device. */
   quorumCommands: PcsCommand[];
+  /** What the commands set for SBD. */
+  sbd: Option[];
+  /** The changes that a later push of an older copy of the CIB takes back. */
+  overwritten: Line[];
   /** True if any other command may change the nodes, links or votes. */
   mayChangeCorosync: boolean;
   /**
@@ -36,7 +41,7 @@ export interface PcsScript {
 }
 
 const changesCib =
-  /^(?:(?:resource|stonith) (?:create|update|meta|clone|promotable|master|group|defaults|op|level|delete|enable|disable|manage|unmanage)|constraint (?:order|colocation|location)|property (?:set|unset)|node attribute) \S/;
+  /^(?:(?:resource|stonith) (?:create|update|meta|clone|promotable|master|group|defaults|op|level|delete|remove|enable|disable|manage|unmanage)|constraint (?:order|colocation|location)|property (?:set|unset)|node attribute) \S/;
 const changesCorosync = /\b(?:quorum (?:device|update)|cluster (?:node|link|config)|stonith sbd)\b/;
 
 const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+|[@*])|`[^`]*`/g;
@@ -52,6 +57,8 @@ export const readPcsScript = memoised((source: Source): PcsScript => {
     lines: masked.flatMap((each) => expandedLines(each, file)),
     setup: undefined,
     quorumCommands: [],
+    sbd: [],
+    overwritten: overwrittenAmong(running, file),
     mayChangeCorosync: whole.commands.some(changesCorosyncUnseen),
     skipped: [],
     unpushed: new Map(),
@@ -66,11 +73,35 @@ export const readPcsScript = memoised((source: Source): PcsScript => {
 /** Returns true for a command that may change corosync.conf, and that lab cannot apply. */
 function changesCorosyncUnseen(command: ShellCommand): boolean {
   if (command.runs === 'never' || !changesCorosync.test(textsOf(command.words).join(' '))) return false;
-  const isApplied =
-    command.program === 'pcs' &&
-    actsOnCluster(command) &&
-    quorumCommand.test(pcsArgumentsOf(command).join(' '));
+  const given = pcsArgumentsOf(command);
+  const isRead =
+    quorumCommand.test(given.join(' ')) || readSbdCommand(given, firstLineOf())?.isComplete === true;
+  const isApplied = command.program === 'pcs' && actsOnCluster(command) && isRead;
   return !isApplied && changesCluster(command);
+}
+
+const cibFileOf = (command: ShellCommand): string | undefined =>
+  argumentsOf(command).find((_, n, all) => all[n - 1] === '-f');
+
+/** Finds changes of the cluster between `pcs cluster cib file` and the push of that whole file. */
+function overwrittenAmong(commands: readonly ShellCommand[], file: string): Line[] {
+  const changesSinceCopy = new Map<string, ShellCommand[]>();
+  const overwritten: Line[] = [];
+  for (const command of commands) {
+    const given = pcsArgumentsOf(command);
+    const text = given.join(' ');
+    const copy = given.slice(2).find((word) => !/^--|=/.test(word)) ?? command.outputs[0]?.path ?? '';
+    if (/^cluster cib(?: |$)/.test(text)) changesSinceCopy.set(copy, []);
+    else if (changesCib.test(text) && cibFileOf(command) === undefined)
+      for (const changes of changesSinceCopy.values()) changes.push(command);
+    else if (/^cluster cib-push (?!.*diff-against=)/.test(text))
+      for (const { line } of changesSinceCopy.get(copy)?.splice(0) ?? [])
+        overwritten.push({
+          text: `Line ${command.line} pushes an older copy of the CIB, which may take this change back`,
+          at: { file, line },
+        });
+  }
+  return overwritten;
 }
 
 /** A variable or an argument may have carried a secret here, under a name that did not give it away. */
@@ -103,12 +134,15 @@ function addCommand(shellCommand: ShellCommand, at: Place, script: PcsScript): v
   if (unknown !== undefined) script.placeholders.push({ text: unknown, at });
   const words = given.map((word) => withoutSecrets(withMadeUpValues(word)));
   const command = words.join(' ');
+  const sbd = readSbdCommand(words, at);
+  script.sbd.push(...(sbd?.options ?? []));
+  if (sbd?.isComplete === true) return;
   if (command.startsWith('cluster setup')) {
     script.setup = readSetup(words.slice(2), at);
     script.skipped.push(...unreadOptionsOf(script.setup));
   } else if (quorumCommand.test(command)) script.quorumCommands.push({ words, at });
   else if (changesCib.test(command)) {
-    const cibFile = argumentsOf(shellCommand).find((_, n, all) => all[n - 1] === '-f');
+    const cibFile = cibFileOf(shellCommand);
     if (cibFile !== undefined && !unpushed.has(cibFile)) unpushed.set(cibFile, at);
     script.commands.push({ words: inCurrentSyntax(words), at });
   } else script.skipped.push({ text: `pcs ${words.slice(0, 2).join(' ')}`, at });
