@@ -64,16 +64,27 @@ function replacedScript(
     const caveat = `The check ${name} always fails on your servers, so it does in the twin.`;
     return { ...replacedBy('/bin/false', caveat), what: 'a check that always fails' };
   }
-  if (layout.serviceType.protocol === 'records' && keepsNoData(layout.configuration))
+  const hasStandIn = layout.serviceType.protocol === 'records' && keepsNoData(layout.configuration);
+  const lines = linesRunBy(keepalived, command);
+  const lacking = probesIn(lines).find((probe) => !isInTwin(layout, probe));
+  const isMissing = keepalived.scripts.some(({ at, source }) => at === command.at && source === undefined);
+  const isKnownToWork = effect !== 'passes' && effect !== 'unknown' && !isMissing;
+  if (!isKnownToWork) {
+    if (!hasStandIn && lacking === undefined) return undefined;
+    const reason =
+      effect === 'passes'
+        ? `The check ${name} never fails on your servers`
+        : `lab cannot tell whether the check ${name} works`;
+    return replacedBy('/bin/true', `${reason}, so a check that always passes replaces it.`);
+  }
+  if (hasStandIn)
     return replacedBy(
       '/usr/bin/pgrep -f [r]ecord-server',
       `The check ${name} tests the twin's stand-in server instead.`,
     );
-  const lines = linesRunBy(keepalived, command);
-  const lacking = probesIn(lines).find((probe) => !isInTwin(layout, probe));
   if (lacking === undefined) {
     // keepalived 1 uses a shell, and other systems have another pidof.
-    const failsOnlyInTwin = effect !== 'unknown' && defectOf(keepalived, name, inTwin) !== undefined;
+    const failsOnlyInTwin = defectOf(keepalived, name, inTwin) !== undefined;
     const isPlainCommand = lines.length === 1 && !/['"\\]/.test(command.value);
     if (!failsOnlyInTwin || !isPlainCommand) return undefined;
     const caveat = `The check ${name} would fail with Debian's keepalived 2, so the twin runs it with a shell.`;

@@ -34,7 +34,7 @@ const correct: Record<string, Files> = {
   'users and programs that this host lacks': pair((priority) =>
     conf(
       block('global_defs', 'enable_script_security', 'script_user watcher watchers'),
-      block('vrrp_script web', 'script "/usr/sbin/pound -c"', 'user proxy'),
+      block('vrrp_script web', 'script "/usr/bin/ncat -z localhost 80"', 'user proxy'),
       front(priority, tracks('web'), 'notify_master "/usr/bin/logger master" syslog adm'),
     ),
   ),

@@ -89,15 +89,15 @@ export const keepalivedFindings = {
   },
   'script-not-run': {
     finds:
-      'keepalived ignores a script for lack of a user, or runs a command without the shell that it needs',
+      'keepalived ignores a script or cannot start it, or runs a command without the shell that it needs',
     reason:
       'keepalived runs a notify command without a shell, and takes a word after an unquoted command for ' +
       'the name of a user. The service then may not move with the address. With enable_script_security ' +
       'and no script_user, keepalived ignores scripts unless the user keepalived_script exists; the usual ' +
-      'packages do not create it.',
+      'packages do not create it. It cannot start a script with DOS line endings.',
     remedy:
       'Put a command and its arguments in double quotes, and move several commands into a script. With ' +
-      'enable_script_security, set script_user in global_defs.',
+      'enable_script_security, set script_user in global_defs. Give scripts Unix line endings.',
     exceptions: "script_user is not needed if 'id keepalived_script' finds that user on each server.",
     examples: [
       {

@@ -153,8 +153,9 @@ function whyIgnored(reason: IgnoredBecause, trial: Trial, { instance }: Router, 
         at,
       };
     case 'no-program':
+    case 'never-fails':
       return {
-        message: `${ignores}. ${trial.script?.defect?.reason ?? ''}`,
+        message: `${reason === 'no-program' ? ignores : `The check ${name} cannot fail`}. ${trial.script?.defect?.reason ?? ''}`,
         remedy: trial.script?.defect?.remedy ?? '',
         at: trial.script?.defect?.at ?? at,
       };

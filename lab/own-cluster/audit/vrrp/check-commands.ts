@@ -1,14 +1,19 @@
-// What becomes of a check that is written for a shell, or lacks its quotes. keepalived 2 starts the program
-// itself, and passes all other words to it.
+// Whether a check can start, pass and fail. keepalived 2 starts the program itself, and passes all other words
+// to it.
 import { memoised } from '../../../util/memoised.ts';
 import { commandOf, type Command } from '../../formats/keepalived/commands.ts';
 import type { Call, Keepalived } from '../../model/keepalived.ts';
-import { optionOf, type Place } from '../../source.ts';
-import { usesShell, type Installed } from './release.ts';
+import { isOtherLanguage } from '../../formats/keepalived/scripts.ts';
+import { optionOf, valueOf, type Place } from '../../source.ts';
+import { shellQuote } from '../../../util/programs/shell-quote.ts';
+import { doubtAbout, tryByHand, type Invocation } from './check-doubts.ts';
+import { behaviourOf, type CheckBody } from './check-result.ts';
+import { obstacleToStart } from './script-start.ts';
+import { usesShell, type Installed, type Release } from './release.ts';
 
 export interface Defect {
-  /** With `ignored`, keepalived finds no such program, and drops the check. */
-  effect: 'fails' | 'fails-on-debian' | 'ignored' | 'unknown';
+  /** With `ignored`, keepalived finds no such program, and drops the check. With `passes`, it never fails. */
+  effect: 'passes' | 'fails' | 'fails-on-debian' | 'ignored' | 'unknown';
   /** A whole sentence. */
   reason: string;
   remedy: string;
@@ -26,10 +31,6 @@ const noProgram = /^(?:\[\[|if|for|while|case|exit|exec|cd|source|\.|!)$|^[({“
 /** Matches redirections, and commands that only repeat the exit code. */
 const withoutEffect = /^(?: ?(?:[\d&]?>>? ?[^\s|;]+|\|\| exit [1-9]\d*|&& exit 0|; exit \$\?))+$/;
 
-/** Matches a line that stops keepalived. */
-export const stopCommand =
-  /^[^#\n]*(?:(?:stop|kill(?!\w* +-0\b))[^#\n]*keepalived|keepalived(?:\.service)? +stop)/m;
-
 const useScript = "Move the command into a script, or run it with /bin/sh -c '...'.";
 
 const callsByCheck = memoised(({ calls, checks }: Keepalived) => {
@@ -46,13 +47,124 @@ const callsByCheck = memoised(({ calls, checks }: Keepalived) => {
 export const callOfCheck = (keepalived: Keepalived, name: string): Call | undefined =>
   callsByCheck(keepalived).get(name);
 
-export function defectOf(
+/** Returns undefined only for a check that is known to work, or whose script is not among the files. */
+export function defectOf(keepalived: Keepalived, name: string, installed: Installed): Defect | undefined {
+  const call = callOfCheck(keepalived, name);
+  if (call === undefined) return undefined;
+  return defectsOf(call).getOrInsertComputed(
+    JSON.stringify([installed.release, installed.system]),
+    () =>
+      defectOfCommandLine(call, keepalived, installed) ??
+      withCaution(
+        defectOfStart(call, installed) ?? defectOfBody(call, settingsOf(keepalived, name), installed),
+      ),
+  );
+}
+
+/** A check that starts to work can move the address, or leave no master. */
+function withCaution(defect: Defect | undefined): Defect | undefined {
+  if (defect === undefined || defect.remedy === tryByHand) return defect;
+  return {
+    ...defect,
+    remedy: `${defect.remedy} Try any change by hand on each server, before keepalived gets it.`,
+  };
+}
+
+/** Each instance asks again about the checks that it tracks. */
+const defectsOf = memoised((_: Call) => new Map<string, Defect | undefined>());
+
+type Settings = Pick<Invocation, 'user' | 'timeoutSeconds'>;
+
+function settingsOf({ checks, globals }: Keepalived, name: string): Settings {
+  const options = checks.find((each) => each.name === name)?.options;
+  const user = valueOf(options, 'user') ?? valueOf(globals, 'script_user');
+  const timeout = valueOf(options, 'timeout') ?? valueOf(options, 'interval') ?? '1';
+  return { user: user?.split(' ')[0], timeoutSeconds: Number(timeout) };
+}
+
+function defectOfStart(call: Call, { release }: Installed): Defect | undefined {
+  const obstacle = obstacleToStart(call);
+  if (obstacle === undefined) return undefined;
+  const { isCertain, reason, remedy, at } = obstacle;
+  if (!isCertain || usesShell(release)) return { effect: 'unknown', reason, remedy, at };
+  const counted = 'keepalived cannot start it, and counts that as a success.';
+  return { effect: 'passes', reason: `${reason} ${counted}`, remedy, at };
+}
+
+/** A check as a shell script, with the shell that runs it; empty for a single program. */
+type Body = CheckBody & { shell: string };
+
+/** Returns undefined if the script of the check is missing, or is in another language. */
+export function bodyOf({ option, scripts }: Call, release?: Release): Body | undefined {
+  const { program, words, shellWords } = commandOf(option);
+  const shellIn = (text: string): string => /\b(?:ba|da|k|z)?sh\b/.exec(text)?.[0] ?? '';
+  const script = scripts.find(({ at }) => at === option.at);
+  if (script !== undefined) {
+    const { source } = script;
+    if (source === undefined || isOtherLanguage(source)) return undefined;
+    const index = words.indexOf(script.text);
+    const shell = shellIn(index > 0 ? words.slice(0, index).join(' ') : source.text.replace(/\n[^]*/, ''));
+    return { text: source.text, given: words.slice(index + 1), shell };
+  }
+  if (/^(?:ba|da)?sh$/.test(program) && words[1] === '-c')
+    return { text: words[2] ?? '', given: words.slice(4), shell: program };
+  const quoted = words.map(shellQuote);
+  if (!usesShell(release)) return { text: quoted.join(' '), given: [], shell: '' };
+  return { text: [...quoted, ...shellWords].join(' '), given: [], shell: 'sh' };
+}
+
+function defectOfBody(call: Call, settings: Settings, { release, system }: Installed): Defect | undefined {
+  const { value, at } = call.option;
+  const script = call.scripts.find((each) => each.at === at);
+  const isMissing = script !== undefined && script.source === undefined;
+  if (isMissing || opensConnection.test(value)) return undefined;
+  const unknown = (reason: string): Defect => ({ effect: 'unknown', reason, remedy: tryByHand, at });
+  const body = bodyOf(call, release);
+  if (body === undefined) return unknown(`${script?.text ?? ''} is not a shell script.`);
+  // With release 1, what follows the name of a script may change its result.
+  const rest = commandOf(call.option).shellWords.join(' ');
+  if (script !== undefined && rest !== '' && !withoutEffect.test(rest))
+    return unknown('Other commands follow its script.');
+  const doubt = doubtAbout(body, {
+    shellCommand: body.shell === '' ? '' : value,
+    path: script?.text,
+    mayBeDash: body.shell === 'dash' || (body.shell === 'sh' && mayBeDebian(system)),
+    ...settings,
+  });
+  if (doubt !== undefined) return { effect: 'unknown', ...doubt, at };
+  const subject = script?.text ?? 'The command';
+  const remedy =
+    'Make it exit with 0 while the service runs, also on a standby, and with 1 when it has stopped.';
+  switch (behaviourOf(body)) {
+    case 'works':
+      return undefined;
+    case 'always-passes':
+      return {
+        effect: 'passes',
+        reason: `${subject} always exits with 0, and keepalived ignores what it prints.`,
+        remedy,
+        at,
+      };
+    case 'always-fails':
+      return { effect: 'fails', reason: `${subject} never exits with 0.`, remedy, at };
+    case undefined:
+      return unknown('Its exit code does not plainly follow from a usual test of a service.');
+  }
+}
+
+const mayBeDebian = (system: string | undefined): boolean =>
+  system === undefined || /Debian|Ubuntu/.test(system);
+
+/** keepalived passes this one command to a shell. */
+const opensConnection = /^< ?\/dev\/tcp\//;
+
+/** Finds a check that is written for a shell, or lacks its quotes. */
+function defectOfCommandLine(
+  call: Call,
   keepalived: Keepalived,
-  name: string,
   { release, system }: Installed,
 ): Defect | undefined {
-  const call = callOfCheck(keepalived, name);
-  if (call === undefined || usesShell(release)) return undefined;
+  if (usesShell(release)) return undefined;
   const { at } = call.option;
   const command = commandOf(call.option);
   const { program, words, shellWords, outside } = command;
@@ -87,7 +199,7 @@ function defectOnDebian(
   { globals }: Keepalived,
   system: string | undefined,
 ): Defect | undefined {
-  if (system !== undefined && !/Debian|Ubuntu/.test(system)) return undefined;
+  if (!mayBeDebian(system)) return undefined;
   const isSure = /Debian\D+(?:9|1[0-3])\b|Ubuntu (?:1\d|2[0-4])\./.test(system ?? '');
   const effect = isSure ? 'fails' : 'fails-on-debian';
   const { program, words } = commandOf(option);
@@ -97,7 +209,7 @@ function defectOnDebian(
       'On Debian and Ubuntu, pidof is a link to killall5, and keepalived runs it under that name.';
     return { effect, reason, remedy: "Use 'pgrep -x' instead.", at };
   }
-  if (!/^< ?\/dev\/tcp\//.test(words.join(' '))) return undefined;
+  if (!opensConnection.test(words.join(' '))) return undefined;
   const reason = 'On Debian and Ubuntu, /bin/sh does not know /dev/tcp.';
   return { effect, reason, remedy: "Run the command with /bin/bash -c '...'.", at };
 }

@@ -5,7 +5,8 @@ import { commandOf } from '../../formats/keepalived/commands.ts';
 import type { Keepalived } from '../../model/keepalived.ts';
 import { startedBy } from '../../shell/takeover-commands.ts';
 import { valueOf, wordPattern } from '../../source.ts';
-import { callOfCheck, defectOf, stopCommand, type Defect } from './check-commands.ts';
+import { callOfCheck, defectOf, type Defect } from './check-commands.ts';
+import { stopCommand } from './check-questions.ts';
 import { usesShell } from './release.ts';
 import type { Server } from './servers.ts';
 import { localPortIn } from './probes.ts';
@@ -17,7 +18,7 @@ export interface CheckScript {
   stopsKeepalived: boolean;
   /** It mentions something that only the master has, such as a mount. */
   mayFailOnStandby: boolean;
-  /** Why keepalived does not run it as it is written. */
+  /** Why it does not work, or is not known to. */
   defect: Defect | undefined;
 }
 
@@ -34,14 +35,15 @@ function readCheckScript(server: Server, name: string): CheckScript {
   const call = callOfCheck(keepalived, name);
   const script = call?.scripts.find(({ at }) => at === call.option.at);
   const command = call && (usesShell(release) ? call.option.value : commandOf(call.option).words.join(' '));
-  const text = `${command ?? ''}\n${script?.source?.text ?? ''}`.replace(/^\s*#.*/gm, '');
+  const text = `${command ?? ''}\n${script?.source?.text ?? ''}`.replace(/^[ \t]*#.*/gm, '');
   // A script that also serves as a notify script mentions what it starts.
   const hasOtherUses = keepalived.scripts.some((each) => each !== script && each.text === script?.text);
   const resources = keepalived.instances.flatMap((instance) => instance.resources);
+  const defect = defectOf(keepalived, name, server);
   return {
     isMissing: script !== undefined && script.source === undefined,
-    defect: defectOf(keepalived, name, server),
-    stopsKeepalived: stopCommand.test(text),
+    defect,
+    stopsKeepalived: defect?.effect !== 'passes' && stopCommand.test(text),
     mayFailOnStandby: !hasOtherUses && resources.some((each) => mentionsMasterOnly(text, each, keepalived)),
   };
 }

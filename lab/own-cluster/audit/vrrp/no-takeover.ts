@@ -95,9 +95,11 @@ function judge(trial: Trial, router: Router, context: Context): AuditFinding | [
   const { message, remedy, at } = causeOf(trial, router, stuck);
   const reservation = reservationOf(trial, router, context);
   const isServer = trial.part.kind === 'server';
+  const neverFails = trackedIn(trial, router)?.ignoredBecause === 'never-fails';
+  const failure = neverFails ? `the service fails on ${router.server}` : failureOf(trial.part);
   return finding('no-takeover', reservation === undefined ? 'serious' : 'warning', at, {
     message,
-    consequence: reservation ?? `When ${failureOf(trial.part)}, nothing takes over.`,
+    consequence: reservation ?? `When ${failure}, nothing takes over.`,
     remedy,
     ...(isServer ? { about: [router.server] } : { about: [trial.part.name], isNotReproducedByTwin: true }),
   });

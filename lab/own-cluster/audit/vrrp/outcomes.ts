@@ -43,7 +43,7 @@ export function electionOutcomes(cluster: OwnCluster): Row[] {
         const own = trials.filter((trial) => trial.routers === routers);
         return addressesOf(routers).flatMap((each) => fateOf(each, own));
       });
-      if (fates.length > 0) return [[title, textOf(fates)]];
+      if (fates.length > 0) return [[title, `${conditionOf(trials[0])}${textOf(fates)}`]];
       return trials[0].part.kind === 'server' && hasMaster ? [[title, 'nothing has to move']] : [];
     },
   );
@@ -55,6 +55,13 @@ export function electionOutcomes(cluster: OwnCluster): Row[] {
     ...caveats(servers, findings),
     ...assumptions(simulation, servers),
   ];
+}
+
+/** A takeover is promised only for a check that is known to work. */
+function conditionOf({ script }: Trial): string {
+  const isUnknown = script?.isMissing === true || script?.defect?.effect === 'unknown';
+  if (isUnknown) return 'not checked; if the check works, ';
+  return script?.defect?.effect === 'fails-on-debian' ? 'if the check works on your system, ' : '';
 }
 
 function unwatchedRows(cluster: OwnCluster): Row[] {
@@ -107,9 +114,15 @@ function assumptions(simulation: Simulation, servers: readonly Server[]): Row[] 
       rivalsOf(router, routers).flatMap((rival) => obstacleBetween(rival, router)?.acceptedSince ?? []),
     ),
   );
+  const scripts = servers.flatMap(({ keepalived }) =>
+    keepalived.calls.flatMap(({ option, scripts: [own] }) =>
+      option.name === 'script' && own?.at === option.at ? own.text : [],
+    ),
+  );
   const assumed = [
     ...(hasAssumedPeer(simulation) ? ['the peer, whose file lab has not read, has matching settings'] : []),
     ...(checks.length > 0 ? [`a standby passes ${listed(checks)}`] : []),
+    ...(scripts.length > 0 ? [`keepalived may execute ${listed([...new Set(scripts)])}`] : []),
     ...(needsDefaultUser ? ['the user keepalived_script exists; without it, no script runs'] : []),
     ...(release === undefined ? [] : [`keepalived is older than ${release}`]),
   ];

@@ -114,6 +114,7 @@ function asItRuns(tracked: Tracked, keepalived: Keepalived, installed: Installed
   if (tracked.kind !== 'check' || tracked.ignoredBecause !== undefined) return tracked;
   const effect = defectOf(keepalived, tracked.name, installed)?.effect;
   if (effect === 'ignored') return { ...tracked, ignoredBecause: 'no-program' };
+  if (effect === 'passes') return { ...tracked, ignoredBecause: 'never-fails' };
   return effect === 'fails' ? { ...tracked, alwaysFails: true } : tracked;
 }
 

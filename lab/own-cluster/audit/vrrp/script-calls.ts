@@ -1,12 +1,14 @@
 // Finds checks and notify scripts that keepalived does not run as they are written.
 import { commandOf } from '../../formats/keepalived/commands.ts';
 import type { Call, Keepalived } from '../../model/keepalived.ts';
+import { releasedBy } from '../../shell/takeover-commands.ts';
 import { optionOf, type Option } from '../../source.ts';
 import { listed } from '../../../util/text/counted.ts';
 import { finding, seriousIf, type AuditFinding } from '../finding.ts';
 import { defectOf, type Defect } from './check-commands.ts';
 import { usesShell } from './release.ts';
 import { shareAddress, type Router } from './routers.ts';
+import { obstacleToStart } from './script-start.ts';
 import type { Server } from './servers.ts';
 
 export function scriptFindings(server: Server, servers: readonly Server[]): AuditFinding[] {
@@ -17,6 +19,7 @@ export function scriptFindings(server: Server, servers: readonly Server[]): Audi
       const defect = defectOf(keepalived, name, server);
       return defect === undefined ? [] : brokenCheck(name, defect, server, servers);
     }),
+    ...keepalived.calls.flatMap(unstartedNotify),
     ...(usesShell(release) ? [] : keepalived.calls.flatMap((call) => brokenNotify(call, keepalived))),
   ];
 }
@@ -31,11 +34,11 @@ function brokenCheck(
   const entryOf = ({ tracked }: Router) =>
     tracked.find((each) => each.kind === 'check' && each.name === name && each.ignoredBecause === undefined);
   const users = server.routers.filter(entryOf);
-  // The election reports the checks that keepalived ignores.
+  // The election reports the checks that keepalived ignores, and those that never fail.
   if (users.length === 0) return [];
   if (defect.effect === 'unknown')
     return finding('not-checked', 'warning', at, {
-      message: `${reason} lab cannot tell what the check ${name} returns then.`,
+      message: `lab cannot tell whether the check ${name} works. ${reason}`,
       consequence: 'The audit may have missed problems there.',
       remedy,
     });
@@ -84,6 +87,22 @@ export function isAlwaysInFault({ tracked }: Router): boolean {
   return tracked.some(
     (each) => each.alwaysFails === true && each.weight === 0 && each.ignoredBecause === undefined,
   );
+}
+
+/** Finds a script that is meant to move a service or a disk, and that keepalived may be unable to start. */
+function unstartedNotify(call: Call): AuditFinding | [] {
+  const { BACKUP, FAULT } = call.commandsIn;
+  const movesService = call.started.length > 0 || releasedBy([...BACKUP, ...FAULT]).length > 0;
+  const obstacle = movesService ? obstacleToStart(call) : undefined;
+  if (obstacle === undefined) return [];
+  const { isCertain, reason: message, remedy, at } = obstacle;
+  return finding(isCertain ? 'script-not-run' : 'not-checked', seriousIf(isCertain), at, {
+    message,
+    consequence: isCertain
+      ? 'keepalived cannot start it, so the service does not move with the address.'
+      : 'The audit may have missed problems there.',
+    remedy: `${remedy} keepalived runs the script at its next change of state, so plan a switchover to test it.`,
+  });
 }
 
 /** Matches what people pass to a notify script, as opposed to the name of a user. */

@@ -1,15 +1,14 @@
 // Finds the checks that surely fail on a standby, because they test what only the master has: its addresses,
 // or what the notify scripts stop, unmount or demote.
 import { memoised } from '../../../util/memoised.ts';
-import { commandOf } from '../../formats/keepalived/commands.ts';
-import { isOtherLanguage } from '../../formats/keepalived/scripts.ts';
 import { subjectOf, type Call, type Instance, type Keepalived } from '../../model/keepalived.ts';
 import { releasedBy } from '../../shell/takeover-commands.ts';
 import { argumentsOf, textsOf, type ShellCommand } from '../../model/shell-command.ts';
 import { readScript } from '../../shell/read-script.ts';
 import { valueOf, wordPattern } from '../../source.ts';
 import { shellQuote } from '../../../util/programs/shell-quote.ts';
-import { callOfCheck, stopCommand } from './check-commands.ts';
+import { bodyOf, callOfCheck } from './check-commands.ts';
+import { stopCommand } from './check-questions.ts';
 import { hasProcess, outputWithout, testsFor, type Lack } from './probes.ts';
 import { addressEntries, type Tracked } from './tracking.ts';
 
@@ -62,15 +61,10 @@ interface Check {
 }
 
 const checkOf = memoised((call: Call): Check | undefined => {
-  const { program, words } = commandOf(call.option);
-  const [script] = call.scripts;
-  const isInline = /^(?:ba|da)?sh$/.test(program) && words[1] === '-c';
-  const direct = isInline ? words[2] : words.map(shellQuote).join(' ');
-  const source = script?.source === undefined || isOtherLanguage(script.source) ? undefined : script.source;
-  const body = script === undefined ? direct : source?.text;
-  const given = script === undefined ? [] : words.slice(words.indexOf(script.text) + 1);
-  const text = `own_check() {\n${body ?? ''}\n}\nif own_check ${given.map(shellQuote).join(' ')}; then exit 0; else exit 1; fi`;
-  return body === undefined ? undefined : { text, commands: reachedIn(text) };
+  const body = bodyOf(call);
+  if (body === undefined) return undefined;
+  const text = `own_check() {\n${body.text}\n}\nif own_check ${body.given.map(shellQuote).join(' ')}; then exit 0; else exit 1; fi`;
+  return { text, commands: reachedIn(text) };
 });
 
 function reachedIn(text: string): ShellCommand[] {

@@ -16,7 +16,8 @@ export type IgnoredBecause =
   | 'only-on-peer'
   | 'sync-group'
   | 'owner'
-  | 'no-program';
+  | 'no-program'
+  | 'never-fails';
 
 export interface Tracked {
   kind: 'check' | 'process' | 'interface';

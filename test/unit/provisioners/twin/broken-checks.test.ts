@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { edited, filesOf } from '../../../own-clusters/files.ts';
+import { check, conf, front, pair, tracks } from '../../audit/keepalived-files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
 import { plannedTwin } from './planned-twin.ts';
 
@@ -26,6 +27,20 @@ describe("a twin's copy of a check of keepalived", function () {
         check,
       );
       const { file } = await plannedTwin(tools, { ...files, 'packages.txt': `${versions}\n` });
+      expect(file('yew', 'keepalived.conf')).to.include(`script "${expected}"`);
+    });
+
+  for (const [script, expected] of [
+    ['pgrep -x haproxy >/dev/null', '/usr/bin/pgrep -f [r]ecord-server'],
+    ['pgrep -x haproxy >/dev/null; echo $?', '/bin/true'],
+    ['pgrep -x haproxy &>/dev/null', '/bin/true'],
+    ['exit 1', '/bin/false'],
+  ] as const)
+    it(`is ${expected} for a proxy's script with ${script}`, async () => {
+      const files = pair((priority) =>
+        conf(check(-20, 'web', '/etc/keepalived/web.sh'), front(priority, tracks('web'))),
+      );
+      const { file } = await plannedTwin(tools, { ...files, 'web.sh': `#!/bin/sh\n${script}\n` });
       expect(file('yew', 'keepalived.conf')).to.include(`script "${expected}"`);
     });
 });
