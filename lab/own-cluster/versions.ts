@@ -1,5 +1,5 @@
 import type { Configuration } from './cluster.ts';
-import { linesOf, valueOf, type Option } from './source.ts';
+import { linesOf, sourcesOf, statementsOf, valueOf, type Option, type Source } from './source.ts';
 import { memoised } from '../util/memoised.ts';
 
 /**
@@ -31,11 +31,26 @@ export const versionsOf = memoised(
     ];
     return Object.entries(patterns).flatMap(([name, pattern]) => {
       const line = lines.find(({ text }) => pattern.test(text));
-      if (line === undefined) return [];
+      if (line === undefined) return name === 'DRBD' ? drbdInstalledBy(sourcesOf({ sources }, 'pcs')) : [];
       return { name: name as Software, value: pattern.exec(line.text)?.[1] ?? '', at: line.at };
     });
   },
 );
+
+/** Returns the version of DRBD's module, if scripts install exactly one whose package is named after it. */
+function drbdInstalledBy(scripts: readonly Source[]): (Option & { name: Software })[] {
+  const installing = scripts
+    .flatMap((each) => statementsOf(each))
+    .filter(({ text }) => /^(?:sudo )?(?:dnf|yum) (?:-\S+ )*install /.test(text));
+  const modules = installing.flatMap(({ text, at }) =>
+    [...text.matchAll(/ kmod-drbd(84|9)/g)].map(([, version]) => ({
+      name: 'DRBD' as const,
+      value: version === '9' ? '9' : '8.4',
+      at,
+    })),
+  );
+  return new Set(modules.map(({ value }) => value)).size === 1 ? modules.slice(0, 1) : [];
+}
 
 export function versionOf(configuration: Configuration, software: Software): string | undefined {
   return valueOf(versionsOf(configuration), software);

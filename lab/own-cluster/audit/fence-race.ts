@@ -14,6 +14,7 @@ import { hasPlaceholder } from '../placeholders.ts';
 import { clusterMembersOf, corosyncOf } from '../nodes.ts';
 import { locationsOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, secondsOf, valueOf } from '../source.ts';
+import { listed } from '../../util/text/counted.ts';
 import { attribute } from '../../util/xml/element.ts';
 import { isOlderThan } from '../versions.ts';
 import { unfenceable } from './fencing.ts';
@@ -34,7 +35,7 @@ export const fenceRace: Rule = (configuration) => {
     (nodes.length > 0 ? targetsOf(device) : ['']).map((node) => ({
       device,
       node,
-      seconds: delayOf(device, 'delay', node) + delayOf(device, 'pcmk_delay_base', node),
+      seconds: delayOf(device, 'delay', node) + baseSecondsOf(device, node),
     })),
   );
   const [first, ...others] = fixedDelays.toSorted((a, b) => a.seconds - b.seconds);
@@ -43,25 +44,27 @@ export const fenceRace: Rule = (configuration) => {
   // A delay such as `node1:5s` comes out as 0 if no node is called node1. The names may have been anonymised,
   // so report no race.
   if (longest === 0 && devices.some(hasFixedDelay)) return [];
-  // Fixed delays decide the race only by their difference.
+  // Fixed delays decide the race only by their difference, and a random delay can use that up.
+  const earliestEnd = Math.min(...fixedDelays.map((each) => each.seconds + randomSecondsOf(each)));
+  const randomSeconds = Math.max(0, ...fixedDelays.map(randomSecondsOf));
   const headStart = Math.max(
-    longest - shortest,
-    secondsOf(priorityDelayOf(configuration)?.value ?? '0'),
-    ...devices.map((device) => delayOf(device, 'pcmk_delay_max')),
+    0,
+    longest - (first === undefined ? 0 : earliestEnd),
+    secondsOf(priorityDelayOf(configuration)?.value ?? '0') - randomSeconds,
   );
   const isUnreadable = Number.isNaN(headStart);
   // The power switch of lab's own stacks takes no time.
   const deviceSeconds = devices.every(({ type }) => type === 'fence_lab') ? 0 : usualDeviceSeconds;
-  if (isUnreadable || headStart > deviceSeconds) return [];
+  if (isUnreadable || headStart > deviceSeconds || (deviceSeconds === 0 && randomSeconds > 0)) return [];
   const usual = usualServer(configuration, nodes);
   const favoured = longest > shortest ? others.at(-1) : fixedDelays.find(({ node }) => node === usual);
   const device = favoured?.device ?? rival;
   const seconds = shortest + safeHeadStartSeconds() - delayOf(device, 'delay');
   const node = targetsOf(device).length > 1 || devices.length === 1 ? (favoured?.node ?? usual) : undefined;
   return finding('fence-race', 'warning', (longest > shortest ? device : rival).at, {
-    message: raceMessage(headStart, shortest),
+    message: randomSeconds > 0 ? randomMessage(randomSeconds) : raceMessage(headStart, shortest),
     consequence: 'When they lose contact, both can be switched off at once.',
-    ...remedyOf(configuration, { device, seconds, node }),
+    ...remedyOf(configuration, { device, seconds, node }, devices),
   });
 };
 
@@ -94,6 +97,17 @@ export const heartbeatFenceRace: Rule = (configuration, _answers, { configuratio
 const delayOf = ({ params }: Resource, name: string, node = ''): number =>
   delaySecondsFor(node, valueOf(params, name));
 
+/** Pacemaker shortens the fixed delay to the maximum of the random one. */
+function baseSecondsOf(device: Resource, node: string): number {
+  const base = delayOf(device, 'pcmk_delay_base', node);
+  const max = delayOf(device, 'pcmk_delay_max');
+  return max > 0 ? Math.min(base, max) : base;
+}
+
+/** Returns the longest time that chance adds to the fixed delay. */
+const randomSecondsOf = ({ device, node }: { device: Resource; node: string }): number =>
+  Math.max(0, delayOf(device, 'pcmk_delay_max') - delayOf(device, 'pcmk_delay_base', node));
+
 const hasFixedDelay = ({ params }: Resource): boolean =>
   params.some(({ name, value }) => /^(?:delay|pcmk_delay_base)$/.test(name) && /[1-9]/.test(value));
 
@@ -125,6 +139,9 @@ function raceMessage(headStartSeconds: number, delaySeconds: number): string {
   return `Each server fences the other after the same delay of ${delaySeconds} s.`;
 }
 
+const randomMessage = (seconds: number): string =>
+  `A random delay of up to ${seconds} s can leave a server with less of a head start than the ${usualDeviceSeconds} s that a device usually needs.`;
+
 interface HeadStart {
   device: Resource;
   seconds: number;
@@ -135,17 +152,20 @@ interface HeadStart {
 function remedyOf(
   configuration: Configuration,
   { device, seconds, node }: HeadStart,
+  devices: readonly Resource[],
 ): { remedy: string; set?: string[] } {
   const rule = 'The delay must be well above the time that your device needs to cut the power.';
+  const random = devices.filter((each) => delayOf(each, 'pcmk_delay_max') > 0).map(({ id }) => id);
+  const withoutChance = random.length === 0 ? '' : `Set pcmk_delay_max=0s on ${listed(random)}. `;
   if (node !== undefined && isOlderThan(configuration, 'Pacemaker', '2.1.2'))
-    return { remedy: `Use one device for each server, and set pcmk_delay_base=${seconds}s on one. ${rule}` };
-  const options = [
-    `pcmk_delay_base=${node === undefined ? '' : `${node}:`}${seconds}s`,
-    // Pacemaker shortens the fixed delay to the maximum of the random one.
-    ...(delayOf(device, 'pcmk_delay_max') > 0 ? ['pcmk_delay_max=0s'] : []),
-  ];
+    return {
+      remedy: `Use one device for each server, with pcmk_delay_base=${seconds}s on one and no other delay. ${rule}`,
+    };
+  const option = `pcmk_delay_base=${node === undefined ? '' : `${node}:`}${seconds}s`;
+  const alternative =
+    random.length === 0 ? 'Or use priority-fencing-delay, and give a resource a priority. ' : '';
   return {
-    remedy: `Set ${options.join(' and ')} on ${device.id} only; the server whose fencing is delayed survives. Or use priority-fencing-delay, and give a resource a priority. ${rule}`,
-    set: options.map((option) => `${device.id}.${option}`),
+    remedy: `Set ${option} on ${device.id} only; the server whose fencing is delayed survives. ${withoutChance}${alternative}${rule}`,
+    set: [`${device.id}.${option}`, ...random.map((id) => `${id}.pcmk_delay_max=0s`)],
   };
 }

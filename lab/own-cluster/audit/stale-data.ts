@@ -1,6 +1,6 @@
 import type { Configuration } from '../cluster.ts';
 import { resourcesOf } from '../resources.ts';
-import { optionOf, valueOf, type Option } from '../source.ts';
+import { nameOf, optionOf, valueOf, type Option } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { drbdOptionLists, quorumOf } from './replication.ts';
 import { managers, managerFactsOf, type ManagerFacts } from '../managers.ts';
@@ -27,6 +27,7 @@ const checks = [
   policyWithoutHandler,
   handlerWithoutDopd,
   neverUnfenced,
+  unknownHandler,
   handlerNeverCalled,
   noProtection,
 ];
@@ -52,6 +53,9 @@ export const staleDataProtection: Rule = (configuration) =>
   });
 
 const unfencing = 'unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh';
+const packagedUnfencing = /(?<![^\s;&])(?:\/usr)?\/lib\/drbd\/crm-unfence-peer(?:\.9)?\.sh(?![^\s;&])/;
+const packagedFencing =
+  /(?<![^\s;&])(?:(?:\/usr)?\/lib\/drbd\/(?:crm-fence-peer(?:\.9)?\.sh|stonith_admin-fence-peer\.sh|outdate-peer\.sh|rhcs_fence)|(?:\/usr\/(?:lib(?:64)?\/heartbeat|sbin)\/)?drbd-peer-outdater)(?![^\s;&])/;
 const staleTakeover = 'A standby with old data can take over, and acknowledged writes are lost.';
 const addPolicy =
   "Add 'fencing resource-and-stonith;' (resource-only if you have no fence device) to the disk section for DRBD 8.4, or the net section for DRBD 9.";
@@ -129,19 +133,35 @@ function remedyWithoutDopd(protection: Protection): string {
 }
 
 function neverUnfenced(protection: Protection): AuditFinding | undefined {
-  const { options, policy, handler, hasAllFiles } = protection;
+  const { configuration, options, policy, handler, hasAllFiles } = protection;
   if (policy === undefined || handler?.value.includes('crm-fence-peer') !== true) return undefined;
   const onResync = ['unfence-peer', 'after-resync-target'].flatMap((name) => valueOf(options, name) ?? []);
-  if (onResync.some((each) => each.includes('crm-unfence-peer'))) return undefined;
-  const ownScript = onResync.find((each) => !each.startsWith('/usr/lib/drbd/'));
+  if (onResync.some((each) => packagedUnfencing.test(each))) return undefined;
+  const isSupplied = (command: string): boolean =>
+    configuration.sources.some((each) => each.kind === 'verbatim' && command.includes(`/${nameOf(each)}`));
+  const ownScript = onResync.find((each) => !each.startsWith('/usr/lib/drbd/') || isSupplied(each));
+  const misspelt = onResync.find((each) => each !== ownScript && each.includes('unfence'));
   const exception = ownScript ? `, unless ${ownScript} does` : unlessMissing(protection);
+  const cause = misspelt === undefined ? '' : ` drbd-utils has no ${misspelt}.`;
   return finding('never-unfenced', seriousIf(hasAllFiles && !ownScript), handler.at, {
-    message: `This handler bans the peer when replication fails, and no handler lifts the ban${exception}.`,
+    message: `This handler bans the peer when replication fails, and no handler lifts the ban${exception}.${cause}`,
     consequence: ownScript
       ? 'At the next failure the takeover may be blocked, even if the replicas are in sync again.'
       : 'At the next failure nothing takes over, even if the replicas are in sync again.',
-    remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
+    remedy:
+      'Set the handler unfence-peer to /usr/lib/drbd/crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
     set: twinSettings(protection, unfencing),
+  });
+}
+
+/** The result of the handler decides whether DRBD is promoted. */
+function unknownHandler({ policy, handler }: Protection): AuditFinding | undefined {
+  if (policy === undefined || handler === undefined || packagedFencing.test(handler.value)) return undefined;
+  return finding('not-checked', 'warning', handler.at, {
+    message: `The fence-peer handler ${handler.value} is none of those that come with DRBD.`,
+    consequence: 'If it is missing or does not work, nothing takes over, or a standby with old data does.',
+    remedy:
+      'Check its path on each server. If it is your own, try it on a twin, and then accept this line in lab.yaml.',
   });
 }
 

@@ -25,7 +25,7 @@ const stateless = (lines: string): Files => ({
 const vrrp = (check: string, script = ''): Files => ({
   'etc/keepalived/keepalived.conf': 'include conf.d/*.conf\n',
   'etc/keepalived/conf.d/a.conf': `vrrp_script up {\nscript /etc/keepalived/up.sh\n${check}\n}\nvrrp_instance a {\nnopreempt\ntrack_script {\nup\n}\nnotify_master /etc/keepalived/up.sh\nvirtual_ipaddress {\n192.0.2.9\n}\nvirtual_router_id 9\ninterface eth0\n}\n`,
-  'etc/keepalived/up.sh': `#!/bin/sh\n${script}\n`,
+  'etc/keepalived/up.sh': `#!/bin/sh\n${script}\npgrep sshd\n`,
 });
 const withDrbdQuorum = (quorum: string): Files => ({
   ...plus('property stonith-enabled=false', filesOf('three-nodes')),
@@ -297,7 +297,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   'no fencing, and no data': [stateless('property stonith-enabled=false'), 'no-fencing crm.txt:3'],
   'a database that replicates itself': [
     stateless(
-      'primitive db pgsqlms\nclone dbs db meta promotable=true\ncolocation a inf: address dbs:Promoted\nprimitive off stonith:fence_apc params pcmk_delay_max=5',
+      'primitive db pgsqlms\nclone dbs db meta promotable=true\ncolocation a inf: address dbs:Promoted\nprimitive off stonith:fence_apc params pcmk_delay_base=node1:9s',
     ),
     'not-checked crm.txt:3',
   ],
@@ -476,7 +476,7 @@ describe('the rules of the audit', function () {
     ['clients-unwatched', withPing, withIpfail],
     ['clients-unwatched', plus(pingRule.replace(/location.*/, '')), plus(pingRule)],
     ['fence-race', secondDelay('pcmk_delay_base=4s'), secondDelay('pcmk_delay_base=9s')],
-    ['fence-race', secondDelay('delay=4'), secondDelay('delay=4 pcmk_delay_max=5')],
+    ['fence-race', secondDelay('delay=4'), secondDelay('delay=9 pcmk_delay_max=5')],
     ['fence-race', sbdDelay('5s'), sbdDelay('"app1:0s;app2:5s"')],
     ['fence-race', plus('property no-quorum-policy=ignore', qdevice), qdevice],
     ['no-fencing', crm(/primitive ipmi2.*\n.*/, '', withoutHostLists), withoutHostLists],

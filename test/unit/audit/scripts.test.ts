@@ -11,7 +11,7 @@ const service = [
   'pcs resource create addr IPaddr2 ip=192.0.2.50 cidr_netmask=24 --group shop',
 ];
 const device = 'pcs stonith create off fence_xvm pcmk_host_map="ash:vm-ash;yew:vm-yew"';
-const sound = [`${device} pcmk_delay_max=5`, ...service];
+const sound = [`${device} pcmk_delay_base=ash:9s`, ...service];
 
 /** The given lines start at line 2, and a sound cluster follows them. */
 const before = (...lines: string[]): Files => ({
@@ -117,7 +117,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   'an unknown variable in quotes': [
     script(
       `crm configure ${address}`,
-      'crm configure primitive off stonith:fence_apc params pcmk_host_list="$A $B" pcmk_delay_max=5',
+      'crm configure primitive off stonith:fence_apc params pcmk_host_list="$A $B" pcmk_delay_base=ash:9s',
     ),
     'placeholder setup.sh:3',
   ],

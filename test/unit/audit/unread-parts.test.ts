@@ -9,7 +9,7 @@ const replica = {
   'shop.res': `resource shop {
   device /dev/drbd0; disk /dev/sdb1; meta-disk internal;
   disk { fencing resource-only; }
-  handlers { fence-peer "/usr/local/bin/outdate"; }
+  handlers { fence-peer "/usr/lib/drbd/outdate-peer.sh"; }
   on ash { address 198.51.100.11:7788; }
   on yew { address 198.51.100.12:7788; }
 }\n`,
@@ -29,7 +29,7 @@ const setUp = (...lines: string[]): Files => ({
   'setup.sh': [
     'pcs cluster setup grove ash addr=192.0.2.11 addr=198.51.100.11 yew addr=192.0.2.12 addr=198.51.100.12',
     ...lines,
-    'pcs stonith create off fence_xvm pcmk_host_map="ash:vm-ash;yew:vm-yew" pcmk_delay_max=5',
+    'pcs stonith create off fence_xvm pcmk_host_map="ash:vm-ash;yew:vm-yew" pcmk_delay_base=ash:9s',
     'pcs resource create addr IPaddr2 ip=192.0.2.50 cidr_netmask=24 meta resource-stickiness=100',
   ].join('\n'),
 });

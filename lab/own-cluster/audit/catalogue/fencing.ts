@@ -53,7 +53,7 @@ export const fencingFindings = {
     reason:
       'When the servers lose contact, each fences the other, and both can be switched off at once. A ' +
       'device usually needs 3 s or more to cut the power, so a shorter head start does not decide the ' +
-      'race.',
+      'race. Nor does pcmk_delay_max alone, because two random delays can be nearly the same.',
     remedy:
       'Set pcmk_delay_base on one device only; the server whose fencing is delayed survives. Or use ' +
       'priority-fencing-delay, and give a resource a priority. The delay must be well above the time that ' +

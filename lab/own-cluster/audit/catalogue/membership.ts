@@ -22,6 +22,25 @@ export const membershipFindings = {
     ],
     source: 'ha.cf(5), node; drbd.conf(5), on',
   },
+  'address-in-use': {
+    finds: 'a service address is also the address of a server or a fence device',
+    reason:
+      'Two machines answer at that address, or the cluster takes it from its owner when the service stops ' +
+      'there. A server can then lose its link to the others.',
+    remedy:
+      'Give the service an unused address. Plan a downtime with access to the consoles, because stopping ' +
+      'the service can remove the address from a server.',
+    exceptions: 'With keepalived, a server with the priority 255 may own the address.',
+    examples: [
+      {
+        given: 'nfs1 has the address 192.0.2.11.',
+        file: 'crm.txt',
+        wrong: ['primitive address IPaddr2 params ip=192.0.2.11 cidr_netmask=24 op monitor interval=20s'],
+        right: ['primitive address IPaddr2 params ip=192.0.2.100 cidr_netmask=24 op monitor interval=20s'],
+      },
+    ],
+    source: 'the agent IPaddr2',
+  },
   'loopback-name': {
     finds: 'a name that Corosync uses resolves to the loopback network, which a twin corrects',
     reason:
