@@ -13,7 +13,7 @@ export async function main(argv: readonly string[]): Promise<never> {
   unsetEmptyVariables(process.env);
   hideArguments(argv);
   const interruption = listenForInterrupts();
-  ignoreBrokenPipes();
+  const output = outliveOutputErrors();
   const code = await runCommandLine(argv, {
     cwd: process.cwd(),
     env: process.env,
@@ -22,13 +22,23 @@ export async function main(argv: readonly string[]): Promise<never> {
     stderr: process.stderr,
     ...interruption,
   });
-  // Writes to a pipe are asynchronous in Node.js, so wait for them; exiting at once would truncate the
-  // output.
-  const flushed = [process.stdout, process.stderr].map(
-    (stream) => new Promise((done) => stream.write('', done)),
-  );
-  await Promise.race([Promise.all(flushed), pause(flushTimeoutMs)]);
-  process.exit(interruption.signal.aborted ? exitCode.interrupted : code);
+  await flush(process.stdout);
+  const { failure } = output;
+  if (failure !== undefined)
+    process.stderr.write(
+      `error: cannot write to standard output: ${failure.message}\nhint: the command went on, and has saved its runs, if any; 'lab list runs' lists them\n`,
+    );
+  await flush(process.stderr);
+  if (interruption.signal.aborted) process.exit(exitCode.interrupted);
+  process.exit(failure !== undefined && code <= exitCode.unknown ? exitCode.unavailable : code);
+}
+
+/** Writes to a pipe are asynchronous in Node.js, so exiting at once would truncate the output. */
+async function flush(stream: NodeJS.WriteStream): Promise<void> {
+  if (stream.writableLength > 0)
+    await Promise.race([new Promise((done) => stream.write('', done)), pause(flushTimeoutMs)]);
+  // The error of a write arrives later.
+  await pause(0);
 }
 
 /** Every user of the host can see the arguments of a process, and a command or a query may be among them. */
@@ -140,15 +150,17 @@ function listenForInterrupts(): Required<Pick<CliContext, 'signal' | 'onNextInte
 }
 
 /**
- * Ignores EPIPE, so that a command finishes normally if its output is closed early, as in
- * `lab list | head -1`.
+ * Lets a command finish, clean up and save its runs, whatever happens to its output. The result gets the first
+ * error of stdout, unless its reader has only left early, as in `lab list | head -1`.
  */
-function ignoreBrokenPipes(): void {
-  for (const stream of [process.stdout, process.stderr])
-    stream.on('error', (error: NodeJS.ErrnoException) => {
-      // A terminal that has been closed gives EIO.
-      if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
-    });
+function outliveOutputErrors(): { failure?: Error } {
+  const output: { failure?: Error } = {};
+  process.stderr.on('error', () => undefined);
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    const isClosedTerminal = error.code === 'EIO' && process.stdout.isTTY;
+    if (error.code !== 'EPIPE' && !isClosedTerminal) output.failure ??= error;
+  });
+  return output;
 }
 
 const firstScenario = 'lab scenario hard-halt --stack heartbeat-sarge';
