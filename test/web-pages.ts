@@ -9,6 +9,7 @@ import { inFolder } from './unit/cli/run-lab.ts';
 const mib = 2 ** 20;
 const ok = 'HTTP/1.1 200 OK\r\n';
 const sized = (length: number, sent = length) => `${ok}Content-Length: ${length}\r\n\r\n${'x'.repeat(sent)}`;
+const redirect = (header: string) => `HTTP/1.1 301 Moved\r\n${header}content-length: 0\r\n\r\n`;
 const chunked = `${ok}Transfer-Encoding: chunked\r\n\r\n`;
 const chunk = (length: number) => `${length.toString(16)}\r\n${'x'.repeat(length)}\r\n`;
 
@@ -24,7 +25,12 @@ export const pages: Record<string, Page> = {
     '200',
   ],
   'no content': ['HTTP/1.1 204 No Content\r\n\r\n', 'hangs', '204'],
-  'a redirect': ['HTTP/1.1 301 Moved\r\ncontent-length: 0\r\n\r\n', 'hangs', '301'],
+  'a redirect without a destination': [redirect(''), 'hangs', 'EREDIRECT'],
+  'a redirect to itself': [redirect('Location: /\r\n'), 'hangs', 'EREDIRECT'],
+  'a redirect to another host': [redirect('Location: //127.0.0.2:1/\r\n'), 'hangs', 'EREDIRECT'],
+  'a redirect with a login': [redirect('Location: http://127.0.0.1@127.0.0.2:1/\r\n'), 'hangs', 'EREDIRECT'],
+  'a redirect to another protocol': [redirect('Location: ftp://127.0.0.1:1/\r\n'), 'hangs', 'EREDIRECT'],
+  'a redirect to a closed port': [redirect('Location: http://127.0.0.1:1/\r\n'), 'hangs', 'ECONNREFUSED'],
   'a page that ends with its connection': [`${ok}\r\n<html>`, 'closes', '200'],
   'a page that lacks its last byte': [sized(1000, 999), 'closes', 'EPARTIAL'],
   'a large page that breaks off late': [sized(mib, mib - 1), 'closes', 'EPARTIAL'],

@@ -79,6 +79,24 @@ describe('a drill of a web service [long]', () => {
       expectStallAsLogged(record, await answeredMs(network, '/run/access3.log'), backMs);
     }));
 
+  it('follows a redirect from HTTP to HTTPS, and fails if only the redirect is left', () =>
+    inNetwork(1, webNeeds, async (network) => {
+      await network.sh(`${makeCertificate}; touch /run/up`);
+      const server = `listen 80; listen 443 ssl; ssl_certificate /run/ca.pem; ssl_certificate_key /run/key.pem;
+        if ($scheme = http) { return 301 https://$host$request_uri; } if (-f /run/up) { return 200; } return 503;`;
+      await startNginx(network, 1, server);
+      await pointNameAt(network, ipv4Of(1));
+      const url = 'http://www.example.test/health';
+      expect(await refusal(network, url)).to.match(/after a redirect to https:.*\nhint: .*CURL_CA_BUNDLE/);
+      network.env['CURL_CA_BUNDLE'] = '/run/ca.pem';
+      const { record, text } = await drill(network, [url], async (untilSaid) => {
+        await network.sh('rm /run/up');
+        await untilSaid('local is blocked');
+      });
+      expect([record.verdict, record.clients[0]?.healthyStatuses], text).to.deep.equal(['fail', [200]]);
+      expect(record.clients[0]?.errors).to.have.property('HTTP503');
+    }));
+
   it('measures an IPv6 address whose server hangs', () =>
     inNetwork(1, webNeeds, async (network) => {
       await startNginx(network, 1, health);

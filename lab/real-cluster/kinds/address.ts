@@ -20,7 +20,9 @@ const hints = new Map([
     'ECERT',
     "use the name in the certificate, and let the client trust its CA: in the system's store, or with CURL_CA_BUNDLE",
   ],
-  ['ENOPAGE', 'check the path and the name of the site; lab needs status 2xx, 3xx, 401 or 403'],
+  ['ENOPAGE', 'check the path and the name of the site; lab needs status 2xx, 401 or 403'],
+  ['EREDIRECT', 'name the URL of the page itself; a redirect does not show that the service works'],
+  ['ENOEXEC', 'install the package curl there'],
   ['EFBIG', 'name a smaller page; lab reads all of it in each request, to see whether it breaks off'],
   [
     'ETIMEDOUT',

@@ -1,4 +1,4 @@
-# Asks a service, and prints the address that has answered. Its arguments are those of ask() in address-request.pl. A web server gets
+# Asks a service, and prints the address that has answered. Its arguments are those of ask() in address-redirect.pl. A web server gets
 # requests for a second, because it may fail only some of them.
 # If anything fails, it prints the error and its reason on standard error. It exits with 1 if it cannot connect, and with 2 for a bad answer.
 # The error is ENOPAGE if no answer shows that the service works.

@@ -5,7 +5,8 @@ import { ownClientWorkload } from './own-client.ts';
  * Errors that a web or database client normally gets while the server is down. They count as part of the
  * outage, not as harmful.
  */
-const outageErrors = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE|EPARTIAL|ENONAME|ECERT|ETLS)$/;
+const outageErrors =
+  /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE|EPARTIAL|EREDIRECT|ENONAME|ECERT|ETLS)$/;
 
 export const unknownWorkload = 'unknown';
 

@@ -1,6 +1,6 @@
 # read_page($socket, $text, $until, $status) reads an answer to its end (RFC 9112, 6.3). $text refers to what has arrived so far, from the
 # status line on, and $until is a moment in seconds. It returns '' for a whole page, or else ETIMEDOUT, EPARTIAL if the page breaks off,
-# EFBIG if it is larger than $most_page_bytes, or EBADMSG.
+# EFBIG if it is larger than $most_page_bytes, or EBADMSG. A whole page is followed by its header Location, if any.
 
 use Errno;
 my $most_page_bytes = 2 * 2**20;
@@ -57,6 +57,7 @@ sub take_chunks {
 sub take_page {
   my ($page, $status) = @_;
   my %header = take_fields($page);
+  $page->{location} = $header{location};
   return if $status == 204 or $status == 304;
   my ($coding, $length) = @header{qw(transfer-encoding content-length)};
   return take_chunks($page) if ($coding // '') =~ /\bchunked$/i;
@@ -68,6 +69,7 @@ sub take_page {
 
 sub read_page {
   my ($socket, $text, $until, $status) = @_;
-  return '' if eval { take_page({ socket => $socket, text => $text, until => $until, bytes => 0 }, $status); 1 };
+  my $page = { socket => $socket, text => $text, until => $until, bytes => 0 };
+  return ('', $page->{location}) if eval { take_page($page, $status); 1 };
   return $@ eq "closed\n" ? 'EPARTIAL' : $@ =~ /\A(E[A-Z]+)\n\z/ ? $1 : die $@;
 }

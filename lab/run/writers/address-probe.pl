@@ -1,5 +1,6 @@
 # Asks a real service once for each operation, and writes no record. It resolves the name each time. An HTTP status of 500 or more
 # fails with HTTP<status>, and so does one that differs from the first answers. It prints "H <status>" for each of those.
+# Redirects that end on another page than at first fail with EREDIRECT.
 #
 # Its own arguments: the number of first answers with which later ones are compared, and then the arguments of ask().
 #
@@ -30,17 +31,25 @@ sub is_as_before {
   return $since_best < 10 * ($longest_wait + 1);
 }
 
+# A front end may redirect to an apology, which has status 200. But some services redirect each request to a page of its own.
+my %first_pages;
+sub is_usual_page {
+  my ($page) = @_;
+  $first_pages{$page} = 1 if $answers <= $first_answers;
+  return $first_pages{$page} || keys %first_pages > $first_answers / 2;
+}
+
 sub start_request {
   push @attempts, start_attempt(sub {
     my %answer = ask(@request);
-    syswrite STDOUT, 'lab-answer ' . ($answer{error} // $answer{status}) . "\n";
+    syswrite STDOUT, 'lab-answer ' . ($answer{error} // "$answer{status} $answer{page}") . "\n";
   });
 }
 
-# Returns the status or the error of an attempt; undef as long as it may still get an answer.
+# Returns the status and the page, or the error of an attempt; undef as long as it may still get an answer.
 sub answer_of {
   my ($attempt) = @_;
-  return $1 if $attempt->{text} =~ /^lab-answer (\w+)\n/m;
+  return $1 if $attempt->{text} =~ /^lab-answer (.+)\n/m;
   die "a request has ended without an answer: $attempt->{text}" if $attempt->{has_ended};
   return now() - $attempt->{started} > $attempt_limit_ms ? 'ETIMEDOUT' : undef;
 }
@@ -48,7 +57,10 @@ sub answer_of {
 sub error_of {
   my ($answer) = @_;
   return $answer if $answer =~ /^E/;
-  return $answer == 0 || $answer < 500 && is_as_before($answer) ? '' : "HTTP$answer";
+  my ($status, $page) = split / /, $answer;
+  return '' if $status == 0;
+  return "HTTP$status" unless $status < 500 && is_as_before($status);
+  return is_usual_page($page) ? '' : 'EREDIRECT';
 }
 
 sub operate {

@@ -1,9 +1,9 @@
-# ask($protocol, $host, $port, $authority, $path_file, $limit) resolves a host, connects to it, and for http and https requests a page.
-# $authority is the value of the header Host, and $limit a time limit in ms. The path of the page is in a file, because its query may be
-# secret, and everybody can read the arguments of a process. It returns a hash:
+# ask_once($protocol, $host, $port, $authority, $path, $limit) resolves a host, connects to it, and for http and https requests a page.
+# $authority is the value of the header Host, and $limit a time limit in ms. It returns a hash:
 #
 #     address   the address that it has reached, if any
 #     status    the HTTP status; 0 for tcp. Below 500, the whole page has arrived.
+#     location  where a redirect leads
 #     error     instead of a status: an errno name, or ENONAME, ECERT, ETLS or EPARTIAL
 #     reason    the error in words
 
@@ -11,7 +11,7 @@ use Errno; use IO::Handle; use IPC::Open2 (); use Socket qw(:DEFAULT :addrinfo);
 use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
 
 # Returns true if a status may come from a service that works. A front end gives others, such as 404, with or without that service.
-sub shows_service { $_[0] < 400 or $_[0] == 401 or $_[0] == 403 }
+sub shows_service { $_[0] < 300 or $_[0] == 401 or $_[0] == 403 }
 
 sub page_result {
   my ($status, $error, $limit) = @_;
@@ -82,29 +82,24 @@ sub ask_curl {
   my ($url, $limit) = @_;
   my @options = (qw(--silent --show-error --stderr - --globoff --include --user-agent lab --max-time), $limit / 1e3);
   my $most_bytes = $most_page_bytes + $most_header_bytes;
-  my ($text, $exit) = eval { run_curl($url, $most_bytes, @options, '--write-out', '\nlab %{http_code} %{size_download} %{remote_ip}\n') }
+  my ($text, $exit) = eval { run_curl($url, $most_bytes, @options, '--write-out', '\nlab %{http_code} %{size_download} %{remote_ip} %{redirect_url}\n') }
     or return (error => 'ENOEXEC', reason => "curl: $!");
-  my ($status, $size, $address) = substr($text, -1000) =~ /\nlab (\d+) (\d+) (\S*)\n\z/;
+  my ($status, $size, $address, $location) = $text =~ /\nlab (\d+) (\d+) (\S*) (.*)\n\z/;
   return page_result(200, 'EFBIG', $limit) if length $text > $most_bytes or ($size // 0) > $most_page_bytes;
   my $error = $curl_errors{$exit} // 'EBADMSG';
   if (($status // 0) >= 200) {
     # curl accepts headers that break off.
     my $is_whole = $exit == 0 && ($size > 0 || $text =~ /\n\r?\n\nlab [^\n]*\n\z/);
     my $page_error = $is_whole ? '' : $error eq 'ETIMEDOUT' ? $error : 'EPARTIAL';
-    return (address => $address, page_result($status, $page_error, $limit));
+    return (address => $address, location => $location, page_result($status, $page_error, $limit));
   }
   my ($reason) = $text =~ /^curl: (?:\(\d+\) )?(.*)/m;
   return (error => $error, reason => $reason // 'curl has failed');
 }
 
-sub path_in {
-  open my $file, '<', $_[0] or die "$_[0]: $!\n";
-  return scalar readline $file;
-}
-
-sub ask {
-  my ($protocol, $host, $port, $authority, $path_file, $limit) = @_;
-  return ask_curl("https://$authority" . path_in($path_file), $limit) if $protocol eq 'https';
+sub ask_once {
+  my ($protocol, $host, $port, $authority, $path, $limit) = @_;
+  return ask_curl("https://$authority$path", $limit) if $protocol eq 'https';
   my ($not_found, @addresses) = getaddrinfo($host, $port, { socktype => SOCK_STREAM });
   return (error => 'ENONAME', reason => "the name has no address ($not_found)") if $not_found;
   # IPv4 comes first, because lab can follow such an address on the servers.
@@ -114,7 +109,8 @@ sub ask {
   my (undef, $address) = $peer ? getnameinfo($peer, NI_NUMERICHOST) : ();
   return (address => $address, status => 0) if $protocol eq 'tcp';
   my $until = clock_gettime(CLOCK_MONOTONIC) + $limit / 1e3;
-  (my $status, $errno) = http_status($socket, $authority, path_in($path_file), $until, \my $answer);
+  (my $status, $errno) = http_status($socket, $authority, $path, $until, \my $answer);
   return (address => $address, failure_of($errno, $limit)) if $errno;
-  return (address => $address, page_result($status, read_page($socket, \$answer, $until, $status), $limit));
+  my ($error, $location) = read_page($socket, \$answer, $until, $status);
+  return (address => $address, location => $location, page_result($status, $error, $limit));
 }

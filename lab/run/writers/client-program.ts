@@ -1,6 +1,11 @@
 import { guestProgram } from '../../util/programs/guest-program.ts';
 
-const requestFiles = ['http-request.pl', 'address-page.pl', 'address-request.pl'] as const;
+const requestFiles = [
+  'http-request.pl',
+  'address-page.pl',
+  'address-request.pl',
+  'address-redirect.pl',
+] as const;
 const databaseToolFiles = [
   'tool-common.pl',
   'attempts.pl',

@@ -14,14 +14,14 @@ describe('lab measure on a web server that loses requests', function () {
       expect(text).to.contain('local worked on and off').and.contain('HTTP503');
     }));
 
-  it('passes a clean failover of one that answers 301 and 401, and sends no burst afterwards', () =>
+  it('passes a clean failover of one that answers 204 and 401, and sends no burst afterwards', () =>
     inFolder(async (folder) => {
-      const healthy: Answer = (n) => (n % 2 === 0 ? 301 : 401);
+      const healthy: Answer = (n) => (n % 2 === 0 ? 204 : 401);
       const failover: Answer = (n, request) => (n === 0 ? undefined : healthy(n, request));
       const { exitCode, record, text } = await measure(folder, healthy, failover, 5);
       const [client] = record.clients;
       expect(client?.errors).to.deep.equal({ ETIMEDOUT: 1 });
-      expect(client?.healthyStatuses).to.deep.equal([301, 401]);
+      expect(client?.healthyStatuses).to.deep.equal([204, 401]);
       expect(record.stallSeconds).to.be.closeTo(2, 1);
       // A busy host can make the verdict unknown.
       expect(exitCode, text).to.equal(record.verdict === 'unknown' ? 2 : 0);

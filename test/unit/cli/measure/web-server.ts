@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { until } from '../../real-cluster/rig.ts';
 import { recordIn, startMeasuring, unwrapped } from './measuring.ts';
 
-/** Returns the status for request `n`; undefined leaves it unanswered, and `cut` breaks off its page. */
-export type Answer = (n: number, request: IncomingMessage) => number | 'cut' | undefined;
+/** Returns the status for request `n`; undefined leaves it unanswered, `cut` breaks off its page, and `to` redirects it. */
+export type Answer = (n: number, request: IncomingMessage) => number | 'cut' | { to: string } | undefined;
 
 export async function webServer(healthy: Answer) {
   let answer = healthy;
@@ -13,6 +13,7 @@ export async function webServer(healthy: Answer) {
   const server = createServer((request, response) => {
     const status = answer(requests++, request);
     if (status === 'cut') response.writeHead(200).write('<html>', () => request.socket.destroy());
+    else if (typeof status === 'object') response.writeHead(302, { location: status.to }).end();
     else if (status !== undefined) response.writeHead(status).end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -115,13 +115,13 @@ describe('the client that only connects', () => {
 
   it('accepts only the statuses of the first answers, if it is to compare', async () => {
     expect(await laterResults([200, 200, 200, 200, 301, 401, 404, 200])).to.deep.equal([
-      'HTTP301',
+      'EREDIRECT',
       'HTTP401',
       'HTTP404',
       '-',
     ]);
     expect(await laterResults([403, 403, 403, 403, 200, 403])).to.deep.equal(['HTTP200', '-']);
-    expect(await laterResults([200, 302, 200, 302, 302, 200, 403])).to.deep.equal(['-', '-', 'HTTP403']);
+    expect(await laterResults([200, 204, 200, 204, 204, 200, 403])).to.deep.equal(['-', '-', 'HTTP403']);
   });
 
   it('accepts a status that shows no service only beside one that does', async () => {
