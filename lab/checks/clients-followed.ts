@@ -1,7 +1,8 @@
 import { combineJudgements, type Check, type Judgement } from '../check.ts';
+import { pausedMsIn, pausesOf } from '../results/clients/pauses.ts';
 import { gapsOf } from '../results/clients/stalls-outside-windows.ts';
 import { inSeconds } from '../results/figures.ts';
-import type { ClientResult } from '../results/record.ts';
+import type { ClientResult, RunRecord } from '../results/record.ts';
 
 /** A writer that could not run for longer than this has measured its own machine. */
 const standstillLimitMs = 1000;
@@ -11,30 +12,24 @@ const standstillLimitMs = 1000;
  */
 export const clientsFollowed: Check = {
   name: 'clients-followed',
-  judge({ measurement, clients }) {
+  judge(record) {
+    const { measurement, clients } = record;
     const lost = (measurement?.targets ?? []).flatMap(({ client, whyLost }) =>
       whyLost === undefined ? [] : `the report lacks ${client}, because ${whyLost}`,
     );
-    const problems = [...lost, ...clients.flatMap(standstillsOf)];
+    const problems = [...lost, ...clients.flatMap((client) => standstillsOf(client, record))];
     if (problems.length === 0) return { verdict: 'pass', message: 'lab has every result of every client' };
     return combineJudgements(problems.map((message): Judgement => ({ verdict: 'unknown', message })));
   },
 };
 
-/**
- * A write starts when it is due, or when the one before it has ended. Any later start is the client's own
- * delay.
- */
-function standstillsOf(client: ClientResult): string[] {
-  const { dueMs, startMs, endMs } = client.samples;
+function standstillsOf(client: ClientResult, record: RunRecord): string[] {
   const stalls = gapsOf(client, 0);
-  const delays = startMs.flatMap((atMs, n) => {
-    const delayMs = atMs - Math.max(dueMs[n] ?? atMs, endMs[n - 1] ?? 0);
-    const isInStall =
-      delayMs > standstillLimitMs && stalls.some((each) => each.startMs <= atMs && atMs <= each.endMs);
-    return isInStall
-      ? `${client.name} itself stood still for ${inSeconds(delayMs)}, ending at ${inSeconds(atMs)}`
-      : [];
-  });
-  return delays.slice(0, 1);
+  return pausesOf(client, record)
+    .filter((pause) => stalls.some((stall) => pausedMsIn(stall, [pause]) > standstillLimitMs))
+    .slice(0, 1)
+    .map(
+      ({ startMs, endMs }) =>
+        `${client.name} itself stood still for ${inSeconds(endMs - startMs)}, ending at ${inSeconds(endMs)}`,
+    );
 }

@@ -16,6 +16,14 @@ export const onePrimary: Check = {
       };
     if (databases.length === 0 || databases.some(({ separatePrimaries }) => separatePrimaries === null))
       return { verdict: 'unknown', message: 'lab could not ask the hosts for their roles at the end' };
+    const refusing = databases
+      .flatMap(({ hosts }) => hosts)
+      .find(({ refusedLogin }) => refusedLogin === true);
+    if (refusing !== undefined)
+      return {
+        verdict: 'unknown',
+        message: `${refusing.host} refused the login at the end, so it is not down, and may be a second primary`,
+      };
     return { verdict: 'pass', message: 'no second primary answered at the end' };
   },
 };

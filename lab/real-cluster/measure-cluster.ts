@@ -8,6 +8,7 @@ import { findReaders } from './clients/find-readers.ts';
 import { isWriting, type Client } from './clients/client.ts';
 import { ownClientOn } from './clients/own-client.ts';
 import { watchNames } from './clients/watch-names.ts';
+import { watchPauses } from './clients/watch-pauses.ts';
 import { visitClient, type Visit } from './clients/visit.ts';
 import {
   intervalMsOf,
@@ -66,6 +67,7 @@ export async function measureCluster(
       clientOutput = clientOutputIn(commandFolder ?? (await folders.makePrivate(measured)));
     for (const caution of mountCautions(prepared.clients)) progress.note(caution);
     const journal = startJournal();
+    for (const client of prepared.clients) watchPauses(client, journal);
     servers = serverWatch(request.access, prepared.serverFacts, prepared.clients, journal);
     const running = await startMeasuring(request, prepared, { journal, servers, clientOutput }, operator);
     await writeForRpo(request, operator);

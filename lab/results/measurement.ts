@@ -50,8 +50,8 @@ export const AnsweringServer = z.strictObject({
   fromMs: z.number(),
   /**
    * How it relates to the server before it; null for the first. `takeover`: it is another server. `restart`: it
-   * is the same one, started again. `no-promotion`: the same database was started again, and none of its
-   * standbys was promoted. `unclear`: lab cannot tell, e.g. because a disk may have moved.
+   * is the same one, started again. `no-promotion`: the same database was started again, and nothing shows
+   * that it is on another machine. `unclear`: lab cannot tell, e.g. because a disk may have moved.
    */
   change: z.enum(['takeover', 'restart', 'no-promotion', 'unclear']).nullable(),
 });
@@ -63,7 +63,13 @@ export const DatabaseServers = z.strictObject({
   answering: z.array(AnsweringServer),
   /** The role of each host of the URL before and after the drill; null if it did not answer. */
   hosts: z.array(
-    z.strictObject({ host: z.string(), before: ServerRole.nullable(), after: ServerRole.nullable() }),
+    z.strictObject({
+      host: z.string(),
+      before: ServerRole.nullable(),
+      after: ServerRole.nullable(),
+      /** True if it was up at the end, but did not let lab ask for its role. */
+      refusedLogin: z.boolean().optional(),
+    }),
   ),
   /**
    * The hosts that were primaries at the end, if they did not replicate from each other; otherwise empty. null

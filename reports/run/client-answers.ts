@@ -31,12 +31,15 @@ export function onAndOffSentence(record: RunRecord): string {
 const meanings = new Map([
   ['EROFS', 'the server was read-only'],
   ['EREPLICA', 'the server was a replica that nobody had promoted'],
+  ['EUNPROVEN', 'the server may have been a former primary'],
+  ['ENORIGHT', 'the server did not show whether it replicates'],
   ['EAGAIN', 'the server was not ready'],
   ['ENOENT', "the server lacked lab's table"],
   ['EACCES', 'access was denied'],
   ['ENONAME', 'the name had no address'],
   ['ECERT', 'the certificate was not accepted'],
   ['ETLS', 'the TLS handshake failed'],
+  ['EREDIRECT', 'a redirect did not lead to the usual page'],
   ['EPARTIAL', 'the page broke off'],
 ]);
 

@@ -1,10 +1,12 @@
 import { expect } from 'chai';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { mariadbNeeds } from '../needs.ts';
-import { changesOf, drill, leftoversOf, problemsOf, refusal } from './drill.ts';
+import { changesOf, drill, labProgram, leftoversOf, problemsOf, refusal } from './drill.ts';
 import {
   follow,
   hasOwnChanges,
   labTables,
+  mayMonitor,
   sqlOn,
   startAgain,
   startServer,
@@ -16,13 +18,19 @@ import { floatingAddress, inNetwork, ipv4Of, moveAddressTo, type Network } from 
 const urlOf = (...servers: number[]): string => `mysql://app@${servers.map(ipv4Of).join()}/app`;
 const floating = `mysql://app@${floatingAddress}/app`;
 const promotion = 'STOP ALL SLAVES; RESET SLAVE ALL';
-const noRight = 'USAGE';
 const sameServer = { 'failover-seen': 'unknown' };
 
 /** Ends server 1 in a way that lets its replica get every commit. */
 async function shutDown({ sh, until }: Network): Promise<void> {
   await sh(sqlOn(1, 'SHUTDOWN WAIT FOR ALL SLAVES'));
   await until('test -z "$(ip netns pids server1)"');
+}
+
+/** Makes server 1 a replica, and waits until the drop of lab's table has reached it. */
+async function rejoin(network: Network): Promise<void> {
+  await follow(network, 1, 2);
+  await untilCaughtUp(network, 1, 2);
+  expect(await network.sh(sqlOn(1, labTables))).to.equal('');
 }
 
 describe('a drill of MariaDB with a writable replica [long]', () => {
@@ -68,7 +76,7 @@ describe('a drill of MariaDB with a writable replica [long]', () => {
       expect(await sh(sqlOn(1, labTables))).to.equal('');
     }));
 
-  it('fails if the old primary comes back beside the new one, and drops the table on both', () =>
+  it('fails if the old primary comes back beside the new one, drops the table only on the new one, and can rejoin', () =>
     inNetwork(2, mariadbNeeds, async (network) => {
       const { sh } = network;
       await startWritablePair(network);
@@ -83,15 +91,81 @@ describe('a drill of MariaDB with a writable replica [long]', () => {
         'one-primary': 'fail',
         'no-acknowledged-write-lost': 'unknown',
       });
-      expect([await sh(sqlOn(1, labTables)), await sh(sqlOn(2, labTables))]).to.deep.equal(['', '']);
+      expect(await sh(sqlOn(2, labTables))).to.equal('');
+      expect(leftoversOf(record)).to.contain(`${await sh(sqlOn(1, labTables))} is still on ${ipv4Of(1)},`);
       expect(await refusal(network, urlOf(1, 2))).to.contain('do not replicate from each other');
+      await rejoin(network);
     }));
 
-  it('does not guess between two hosts without the right to ask, but needs none if the replica is read-only', () =>
+  it('writes nothing to the old primary if the address returns to it, even if lab is killed', () =>
+    inNetwork(2, mariadbNeeds, async (network) => {
+      const { sh, until } = network;
+      await startWritablePair(network);
+      await moveAddressTo(network, 1);
+      const command = [...labProgram, 'measure', floating].map(shellQuote).join(' ');
+      const pid = await sh(`${command} >lab.log 2>&1 & echo $!`);
+      await until("grep -q 'Cause the failover now' lab.log");
+      await shutDown(network);
+      await sh(sqlOn(2, promotion));
+      await moveAddressTo(network, 2);
+      await until(`${sqlOn(2, 'SELECT @@gtid_binlog_state')} | grep 0-2-`);
+      await startAgain(network, 1, '--gtid-strict-mode');
+      const position = await sh(sqlOn(1, 'SELECT @@gtid_binlog_pos'));
+      const untilAsked = (start: string) =>
+        until(`${sqlOn(1, `SELECT 1 FROM mysql.slow_log WHERE sql_text LIKE "${start}%"`)} | grep 1`);
+      await moveAddressTo(network, 1);
+      await untilAsked("SELECT CONCAT('lab-newest");
+      await sh(`kill -KILL ${pid}`);
+      await untilAsked("SELECT CONCAT('lab-rows");
+      await moveAddressTo(network, 2);
+      await until(`test -z "$(${sqlOn(2, labTables)})"`);
+      expect(await sh(sqlOn(1, 'SELECT @@gtid_binlog_pos'))).to.equal(position);
+      await rejoin(network);
+    }));
+
+  it('follows a failback to the old primary once that has caught up', () =>
+    inNetwork(2, mariadbNeeds, async (network) => {
+      const { sh, until } = network;
+      await startWritablePair(network);
+      await moveAddressTo(network, 1);
+      const { record, text } = await drill(network, [floating], async () => {
+        await shutDown(network);
+        await sh(sqlOn(2, promotion));
+        await moveAddressTo(network, 2);
+        await until(`${sqlOn(2, 'SELECT @@gtid_binlog_state')} | grep 0-2-`);
+        await startAgain(network, 1);
+        await follow(network, 1, 2);
+        await sh(sqlOn(2, 'SET GLOBAL read_only = 1'));
+        await untilCaughtUp(network, 1, 2);
+        await sh(sqlOn(1, promotion));
+        await moveAddressTo(network, 1);
+      });
+      expect([problemsOf(record), changesOf(record)], text).to.deep.equal([{}, ['takeover', 'takeover']]);
+      expect(await sh(sqlOn(1, labTables))).to.equal('');
+    }));
+
+  it('does not commit on a server that withholds its replication, and names the right', () =>
+    inNetwork(2, mariadbNeeds, async (network) => {
+      await startWritablePair(network);
+      await network.sh(sqlOn(2, 'SET sql_log_bin = 0; REVOKE SLAVE MONITOR ON *.* FROM app'));
+      await moveAddressTo(network, 1);
+      const { record, text } = await drill(network, [floating], async (untilSaid) => {
+        await network.sh(sqlOn(2, 'STOP SLAVE'));
+        await shutDown(network);
+        await moveAddressTo(network, 2);
+        await untilSaid('local is blocked');
+      });
+      expect(record.clients[0]?.errors, text).to.have.property('ENORIGHT');
+      expect(await hasOwnChanges(network, 2)).to.equal(false);
+      expect(text).to.contain('GRANT SLAVE MONITOR');
+    }));
+
+  it('does not begin without the right to ask, and takes the end of read_only for a promotion', () =>
     inNetwork(2, mariadbNeeds, async (network) => {
       const { sh } = network;
-      await startWritablePair(network, noRight);
-      expect(await refusal(network, urlOf(1, 2))).to.contain('GRANT SLAVE MONITOR');
+      await startWritablePair(network, 'USAGE');
+      expect(await refusal(network, urlOf(1))).to.contain('GRANT SLAVE MONITOR');
+      for (const n of [1, 2]) await sh(sqlOn(n, `SET sql_log_bin = 0; ${mayMonitor}`));
       expect(await refusal(network, urlOf(2))).to.contain('replicates from another one');
       await sh(sqlOn(2, 'STOP SLAVE'));
       expect(await refusal(network, urlOf(2))).to.contain('replication is stopped');
@@ -112,10 +186,10 @@ describe('a drill of MariaDB with a writable replica [long]', () => {
     }));
 
   for (const connection of ['', 'named'])
-    it(`waits for the promotion if one address moves to it, without any right (connection '${connection}')`, () =>
+    it(`waits for the promotion if one address moves to it (connection '${connection}')`, () =>
       inNetwork(2, mariadbNeeds, async (network) => {
         const { sh } = network;
-        await startWritablePair(network, noRight, connection);
+        await startWritablePair(network, 'SLAVE MONITOR', connection);
         await moveAddressTo(network, 1);
         const { record, text } = await drill(network, [floating], async (untilSaid) => {
           await shutDown(network);
@@ -189,6 +263,7 @@ describe('a drill of one database of MariaDB [long]', () => {
       inNetwork(2, mariadbNeeds, async (network) => {
         await startServer(network, 1);
         await network.sh(sqlOn(1, 'CREATE DATABASE app; CREATE USER app; GRANT ALL ON app.* TO app'));
+        await network.sh(sqlOn(1, mayMonitor));
         await moveAddressTo(network, 1);
         const { record, text } = await drill(network, [floating], async (untilSaid) => {
           await shutDown(network);

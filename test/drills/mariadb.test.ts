@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { mariadbNeeds, tlsNeeds } from '../needs.ts';
 import { changesOf, drill, expectStallAsLogged, problemsOf, refusal } from './drill.ts';
-import { labTables, password, sqlOn, startServer } from './mariadb.ts';
+import { labTables, mayMonitor, password, sqlOn, startServer } from './mariadb.ts';
 import { inNetwork, ipv4Of, ipv6Of, makeCertificate, writeFile, type Network } from './network.ts';
 
 /** The user `app` is an administrator, whom read_only does not stop. */
@@ -84,6 +84,7 @@ describe('a drill of MariaDB with a replica [long]', () => {
       await sh(
         sqlOn(1, 'CREATE DATABASE app; CREATE USER app; GRANT CREATE, INSERT, SELECT, DROP ON app.* TO app'),
       );
+      await sh(sqlOn(1, mayMonitor));
       let backMs = 0;
       const { record, text } = await drill(network, [`mysql://app@${ipv4Of(1)}/app`], async (untilSaid) => {
         await network.signal(1, 'STOP');
@@ -111,6 +112,7 @@ describe('a drill of MariaDB with a replica [long]', () => {
           `CREATE DATABASE app; GRANT CREATE, INSERT, SELECT ON app.* TO app IDENTIFIED BY '${password}'`,
         ),
       );
+      await sh(sqlOn(1, mayMonitor));
       const url = `mysql://app@${ipv4Of(1)}/app?defaults-extra-file=${network.folder}/drill.cnf`;
       await sh(writeFile('drill.cnf', '[client]'));
       expect(await refusal(network, url)).to.match(/Access denied.*\nhint: .*~\/\.my\.cnf/);
@@ -145,7 +147,8 @@ describe('a drill of Galera [long]', () => {
         await until(`${sqlOn(n, "SHOW STATUS LIKE 'wsrep_local_state_comment'")} | grep Synced`);
       }
       await sh(sqlOn(1, "CREATE DATABASE app; GRANT ALL ON app.* TO app IDENTIFIED BY 'x' REQUIRE SSL"));
-      await until(sqlOn(3, 'SHOW GRANTS FOR app'));
+      await sh(sqlOn(1, mayMonitor));
+      await until(`${sqlOn(3, 'SHOW GRANTS FOR app')} | grep MONITOR`);
       await sh(writeFile('.my.cnf', '[client]\npassword=x'));
       const url = `mysql://app@${servers.map(ipv4Of).join()}/app?ssl`;
       const { record, text } = await drill(network, [url], async (untilSaid) => {

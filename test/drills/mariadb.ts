@@ -5,6 +5,7 @@ export const password = 'Tr0ub4dor-s3cret';
 
 export const sqlOn = (n: number, sql: string): string =>
   `mariadb --no-defaults -BN -S /run/db${n}.sock -u root -e ${shellQuote(sql)}`;
+export const mayMonitor = 'GRANT SLAVE MONITOR ON *.* TO app';
 export const labTables =
   "SELECT table_name FROM information_schema.tables WHERE table_name LIKE 'lab_measure_%'";
 

@@ -193,14 +193,15 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   'failover-seen': {
     question: 'Did a real cluster have a failover while it was measured?',
     unknownIf:
-      '[the same server](measure.md#who-answered) answered before and after; or no client was interrupted, and no takeover was seen',
+      'no takeover was confirmed, and [the same server](measure.md#who-answered) answered before and after, ' +
+      'no client was interrupted except by a pause of its own, or your command failed or outlasted the measurement',
     judges: measurements,
     note: 'If `lab` cannot tell which server answered, an interruption is enough, and the report says that no takeover was confirmed.',
   },
   'one-primary': {
     question: 'Does a real database have only one primary at the end?',
     failsIf: 'two hosts of the URL are writable primaries, and do not replicate from each other',
-    unknownIf: 'lab could not ask the hosts',
+    unknownIf: 'lab could not ask the hosts, or one of them refused the login',
     judges: `${measurements} of a URL with several hosts`,
   },
   'not-cut-short': {

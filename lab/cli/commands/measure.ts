@@ -14,7 +14,7 @@ export const examples: Examples = [
   ['lab measure /mnt/share', 'on a client; cause the failover, then press Enter'],
   ['lab measure web1:/srv web2:/srv --rto 30', 'two clients, which also test a file lock'],
   ['lab measure web1:/srv --server nfs1 --server nfs2', 'also say who took over, and why it took so long'],
-  ['lab measure web1:/srv -- ssh nfs1 reboot -f', 'lab runs your command, and ends by itself'],
+  ['lab measure web1:/srv -- virsh destroy nfs1', 'lab runs your command, and ends by itself'],
   ['lab measure postgres://app@db/app --rto 30 --rpo 5', 'commit rows, and count the lost ones'],
   ['lab measure https://example.org/health --for 10m', 'only send requests'],
   ["lab measure --client './order.sh'", 'measure your own client'],

@@ -55,6 +55,13 @@ export interface Creation {
   leftovers?: (output: readonly string[]) => string[];
 }
 
+/** What a measurement has shown besides the commits. */
+export interface Course {
+  beganMs: number;
+  /** True if a name in the URL began to resolve differently. */
+  hasNameChanged: boolean;
+}
+
 /** The new table into which a client commits. */
 export interface OwnTable {
   /** With its schema. */
@@ -68,8 +75,8 @@ export interface OwnTable {
   read(options: { timeoutMs: number; signal: AbortSignal }): Promise<string>;
   /** Call this if the last read has found every acknowledged commit. */
   noteNoLoss(written: WriterData, rows: string): void;
-  servers(written: WriterData | undefined, beganMs: number): DatabaseServers;
-  cautions(): string[];
+  servers(written: WriterData | undefined, course: Course): DatabaseServers;
+  cautions(written: WriterData | undefined): string[];
 }
 
 /** The new folder below a target into which a client writes. */

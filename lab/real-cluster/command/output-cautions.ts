@@ -9,7 +9,6 @@ export function outputCautions(command: FaultCommand | null, clientOutputFile: s
   return [...commandCautions(command), ...ofClient];
 }
 
-/** A command that halts a server often fails, so its status decides nothing. */
 export function commandCautions(command: FaultCommand | null): string[] {
   if (command === null) return [];
   const { endedMs, status, runningPid, outputFile = '' } = command;

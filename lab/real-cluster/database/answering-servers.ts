@@ -1,4 +1,5 @@
 import type { AnsweringServer } from '../../results/measurement.ts';
+import type { Course } from '../clients/client.ts';
 import type { HostState, ServerState } from './server-state.ts';
 
 /** A server on which the writer began to commit. */
@@ -8,13 +9,12 @@ export interface Turn {
 }
 
 /** What else is known of the servers. */
-export interface Surroundings {
+export interface Surroundings extends Course {
   /** What the hosts of the URL have said before and after the drill. */
   before: readonly HostState[];
   after: readonly HostState[];
   /** True if the URL names only this client itself. */
   isLocal: boolean;
-  beganMs: number;
 }
 
 /** Names the servers that have acknowledged commits, and says how each relates to the one before it. */
@@ -47,11 +47,26 @@ function changeBetween(a: ServerState, b: ServerState, known: Surroundings): Ans
   const wasAnotherServer =
     hostA !== undefined && earlierOnHost !== undefined && earlierOnHost.process !== a.process;
   if (wasAnotherServer && !isSameHost) return 'takeover';
-  const hasMoved = a.address !== b.address || a.machine !== b.machine || a.mac !== b.mac;
-  // A disk that moves takes the identity along, and Patroni gives a restarted primary a new timeline.
-  if (a.data !== b.data || a.timeline !== b.timeline) return hasMoved ? 'takeover' : 'unclear';
-  const hadStandbys = known.before.some(({ server }) => (server?.standbys ?? 0) > 0);
-  return hadStandbys && !hasMoved ? 'no-promotion' : 'unclear';
+  const isElsewhere = isOnAnotherMachine(a, b, known);
+  const hasMoved = isElsewhere ?? a.address !== b.address;
+  if (a.data !== b.data) return hasMoved || a.machine !== b.machine ? 'takeover' : 'unclear';
+  // Patroni also gives a restarted primary a new timeline.
+  if (a.timeline !== b.timeline) return hasMoved ? 'takeover' : 'no-promotion';
+  // A disk that moves takes the identity along. But one server may have several addresses, so the client
+  // itself must have gone elsewhere.
+  const isOtherHost = hostA !== undefined && hostB !== undefined && !isSameHost;
+  const hasClientMoved = hasMoved && !known.isLocal && (isOtherHost || known.hasNameChanged);
+  return (isElsewhere ?? hasClientMoved) ? 'unclear' : 'no-promotion';
+}
+
+/** Returns undefined if lab has only the addresses to go by. */
+function isOnAnotherMachine(a: ServerState, b: ServerState, { before }: Surroundings): boolean | undefined {
+  const withoutPort = ({ address }: ServerState): string => address.replace(/:\d+$/, '');
+  if (a.machine !== '')
+    return a.address === b.address ? a.machine !== b.machine : withoutPort(a) !== withoutPort(b);
+  const isAlias = before.some(({ server }) => server?.process === a.process && server.address === b.address);
+  if (a.address !== b.address && isAlias) return false;
+  return a.mac === '' || b.mac === '' ? undefined : a.mac !== b.mac;
 }
 
 /** PostgreSQL only knows the address on which it was reached, and that may move to another machine. */

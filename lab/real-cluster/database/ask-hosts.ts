@@ -1,7 +1,8 @@
 import { clientProgram } from '../../run/writers/client-program.ts';
 import { perlCommand } from '../../util/programs/guest-program.ts';
 import type { ClientMachine } from '../clients/client-machine.ts';
-import { parseServerState, type ServerState } from './server-state.ts';
+import type { Host } from '../kinds/target.ts';
+import { parseServerState, type HostState, type ServerState } from './server-state.ts';
 
 export interface Limits {
   timeoutMs: number;
@@ -23,6 +24,8 @@ export interface Question {
   stateSql: string;
   /** It runs only on a primary. */
   sql?: string;
+  /** Unless this is set, the server must also be proven to be the present primary. */
+  onlyReads?: boolean;
   logins: readonly string[];
 }
 
@@ -36,11 +39,12 @@ export const knownArgument = (known: readonly ServerState[]): string =>
 /** Asks all logins at once what their servers are. Returns an answer for each. @throws LabError */
 export async function askHosts(
   machine: ClientMachine,
-  { known, stateSql, sql = '', logins }: Question,
+  { known, stateSql, sql = '', onlyReads = false, logins }: Question,
   { timeoutMs, signal }: Limits,
 ): Promise<Answer[]> {
   const program = clientProgram('ask-database');
-  const command = perlCommand(program, knownArgument(known), stateSql, timeoutMs, sql, ...logins);
+  const words = [knownArgument(known), stateSql, timeoutMs, sql, Number(!onlyReads), ...logins];
+  const command = perlCommand(program, ...words);
   const { stdout } = await machine.exec(`exec ${command}`, { timeoutMs: timeoutMs + marginMs, signal });
   return stdout
     .split(/^lab-host /m)
@@ -50,6 +54,24 @@ export async function askHosts(
       const output = outcome === 'late' ? noAnswerWithin(timeoutMs) : part.slice(head.length);
       return { server: parseServerState(state), isDone: outcome === 'done', output };
     });
+}
+
+/** What the client programs print if no server has spoken to them. Any other failure is a sign of life. */
+const silence =
+  /^no answer within|Connection refused|time(?:out expired|d out)|No route to host|is unreachable|could not translate host name|Is the server running|closed the connection unexpectedly|Can't connect to|Unknown (?:MySQL )?server host|initial communication packet/m;
+
+function isRefusal({ server, output }: Answer): boolean {
+  // Such a standby of PostgreSQL accepts no login, but has said what it is.
+  if (server !== undefined || output.includes('Hot standby mode is disabled')) return false;
+  // psql tries each address of a name, and only one of them may have answered.
+  return output.includes('FATAL:') || !silence.test(output);
+}
+
+export function hostStatesOf(hosts: readonly Pick<Host, 'name'>[], answers: readonly Answer[]): HostState[] {
+  return hosts.map(({ name }, n) => {
+    const answer = answers[n];
+    return { host: name, server: answer?.server, refuses: answer !== undefined && isRefusal(answer) };
+  });
 }
 
 export const noAnswerWithin = (timeoutMs: number): string => `no answer within ${timeoutMs / 1000} s`;

@@ -1,7 +1,7 @@
 import { HostError, TimeoutError, ignoring } from '../../util/errors.ts';
 import type { Site } from '../clients/client.ts';
 import type { Database, Host, StateQueries } from '../kinds/target.ts';
-import { askHosts, noAnswerWithin, stateLimitMs } from './ask-hosts.ts';
+import { askHosts, hostStatesOf, noAnswerWithin, stateLimitMs } from './ask-hosts.ts';
 import { complaintAbout, hintFor } from './complaints.ts';
 import { isWritableReplica, separatePrimariesOf, type HostState } from './server-state.ts';
 
@@ -23,25 +23,24 @@ export async function takeFirstLook(
 ): Promise<FirstLook> {
   const { url } = database;
   const queries = await queriesFor(database, hosts, site, signal);
-  const { lackingRight } = queries;
-  const noRight = (): HostError =>
-    new HostError(
+  if (!queries.hasRight)
+    throw new HostError(
       `the user of ${url} may not see which server replicates, so lab could write to a replica`,
-      `grant that on every server: ${lackingRight?.grant ?? ''}`,
+      `grant that on every server: ${queries.grant}`,
     );
-  if (lackingRight?.isEssential === true) throw noRight();
   const question = { known: [], stateSql: queries.survey, logins: hosts.map(({ login }) => login) };
   const answers = await askHosts(site.machine, question, { timeoutMs: stateLimitMs, signal });
-  const before = hosts.map(({ name }, n) => ({ host: name, server: answers[n]?.server }));
-  // Without the right, lab recognises a promotion only by read_only, and no pair of servers at all.
-  if (
-    lackingRight !== undefined &&
-    hosts.length > 1 &&
-    before.some(({ server }) => isWritableReplica(server))
-  )
-    throw noRight();
+  const before = hostStatesOf(hosts, answers);
   const primary = before.find(({ server }) => server?.role === 'primary')?.server;
   if (primary === undefined) throw cannotWrite(complaintAbout(answers, database), database, site);
+  const refusing = before.findIndex(({ refuses }) => refuses === true);
+  if (refusing >= 0) {
+    const complaint = complaintAbout(answers.slice(refusing, refusing + 1), database);
+    throw new HostError(
+      `${hosts[refusing]?.name} refuses the login, so lab cannot tell whether it is a second primary: ${complaint}`,
+      'the user must be able to log in to every host of the URL that is up',
+    );
+  }
   const separate = separatePrimariesOf(before);
   if (separate.length > 0)
     throw new HostError(

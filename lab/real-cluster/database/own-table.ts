@@ -4,10 +4,10 @@ import { round } from '../../run/observe/journal.ts';
 import { formatRecord } from '../../run/writers/written-records.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import { pause } from '../../util/time/wait.ts';
-import type { OwnTable, Site } from '../clients/client.ts';
-import type { Database, Host, Statements } from '../kinds/target.ts';
+import type { Course, OwnTable, Site } from '../clients/client.ts';
+import type { Database, Host, StateQueries, Statements } from '../kinds/target.ts';
 import { answeringServersOf, nameOf, type Surroundings } from './answering-servers.ts';
-import { askHosts, stateLimitMs, type Answer, type Limits } from './ask-hosts.ts';
+import { askHosts, hostStatesOf, stateLimitMs, type Answer, type Limits } from './ask-hosts.ts';
 import { complaintAbout } from './complaints.ts';
 import type { FirstLook } from './first-look.ts';
 import { parseServerState, separatePrimariesOf, type HostState, type ServerState } from './server-state.ts';
@@ -18,6 +18,7 @@ export interface TablePlace extends FirstLook {
   hosts: readonly Host[];
   sql: Statements;
   site: Site;
+  primaryFile: string;
 }
 
 /** What the writer has printed besides its operations. */
@@ -30,24 +31,24 @@ interface WriterNotes {
 
 /** A proxy may change the server with every commit. Of more turns than this, the first ones and the last count. */
 const maxTurns = 50;
-/** A cluster manager may be about to demote the second primary, and a new view takes a moment to spread. */
+/** A cluster manager may be about to demote a second primary, a view may be spreading, or a server starting. */
 const looksAtSplit = 3;
 const lookAgainAfterMs = 2000;
 
 /** Follows the servers that have lab's table, from the first commit to the read-back. */
 export function ownTable(place: TablePlace): OwnTable {
-  const { database, hosts, sql, site, queries, before } = place;
+  const { database, hosts, sql, site, queries, before, primaryFile } = place;
   const notes: WriterNotes = { turns: [], avoided: [], unanswered: [] };
   let after: HostState[] | undefined;
   let reader: ServerState | undefined;
   const lastServer = (): ServerState | undefined => notes.turns.at(-1)?.server;
   const known = (): ServerState[] =>
     [...before.map(({ server }) => server), lastServer()].flatMap((each) => each ?? []);
-  const surroundings = (beganMs = 0): Surroundings => ({
+  const surroundings = (course: Course = { beganMs: 0, hasNameChanged: false }): Surroundings => ({
     before,
     after: after ?? [],
     isLocal: database.endpoints.every(({ host }) => /^(?:127\.[\d.]+|::1|localhost)$/.test(host)),
-    beganMs,
+    ...course,
   });
   const removeAtEnd = (completeProcess?: string): void => {
     const formerServers = formerServersOf(notes, surroundings());
@@ -59,6 +60,7 @@ export function ownTable(place: TablePlace): OwnTable {
         sql,
         known: known(),
         stateSql: queries.state,
+        primaryFile,
         completeProcess,
         formerServers,
       }),
@@ -73,16 +75,19 @@ export function ownTable(place: TablePlace): OwnTable {
   return {
     name: sql.table,
     onWriterLine: (line) => {
+      const turnsBefore = notes.turns.length;
       noteLine(notes, line);
+      // If the client reboots, the cleanup has only what lab knows.
+      if (notes.turns.length > turnsBefore) removeAtEnd();
     },
     askHosts: async (signal) => {
       removeAtEnd();
       for (let looks = 1; ; looks++) {
-        const answers = await ask(signal);
-        after = hosts.map(({ name }, n) => ({ host: name, server: answers[n]?.server }));
+        after = hostStatesOf(hosts, await ask(signal));
         removeAtEnd();
         const separate = separatePrimariesOf(after);
-        if (separate.length === 0 || looks === looksAtSplit) return separate;
+        const isSettled = separate.length === 0 && !after.some(({ refuses }) => refuses === true);
+        if (isSettled || looks === looksAtSplit) return separate;
         await pause(lookAgainAfterMs, signal);
       }
     },
@@ -99,8 +104,11 @@ export function ownTable(place: TablePlace): OwnTable {
     noteNoLoss: ({ client }, rows) => {
       if (notes.unanswered.every((n) => rows.includes(formatRecord(client, n)))) removeAtEnd(reader?.process);
     },
-    servers: (written, beganMs) => serversOf(notes, written, surroundings(beganMs), after !== undefined),
-    cautions: () => avoidedCautions(notes.avoided, surroundings(), database),
+    servers: (written, course) => serversOf(notes, written, surroundings(course), after !== undefined),
+    cautions: (written) => [
+      ...avoidedCautions(notes.avoided, surroundings(), database),
+      ...rightCautions(written, queries),
+    ],
   };
 }
 
@@ -136,7 +144,7 @@ async function readRows(
 ): Promise<Answer> {
   const answers: Answer[] = [];
   for (const { login } of hosts) {
-    const question = { known, stateSql: queries.state, sql: sql.read, logins: [login] };
+    const question = { known, stateSql: queries.state, sql: sql.read, onlyReads: true, logins: [login] };
     answers.push(...(await askHosts(site.machine, question, limits)));
     const answer = answers.at(-1);
     if (answer?.server?.role !== 'primary') continue;
@@ -162,6 +170,7 @@ function serversOf(
       host,
       before: server?.role ?? null,
       after: known.after[n]?.server?.role ?? null,
+      ...(known.after[n]?.refuses === true && { refusedLogin: true }),
     })),
     separatePrimaries: hasAsked ? separatePrimariesOf(known.after) : null,
   };
@@ -184,6 +193,13 @@ function formerServersOf({ turns }: WriterNotes, known: Surroundings): string[] 
   });
 }
 
+function rightCautions(written: WriterData | undefined, { grant }: StateQueries): string[] {
+  if (written?.samples.some(({ error }) => error === 'ENORIGHT') !== true) return [];
+  return [
+    `A server did not show whether it replicates, so lab sent it no commit, which counts as an outage. Grant that on every server: ${grant}.`,
+  ];
+}
+
 function avoidedCautions(
   avoided: readonly ServerState[],
   known: Surroundings,
@@ -191,6 +207,8 @@ function avoidedCautions(
 ): string[] {
   const latest = new Map(avoided.map((server) => [nameOf(server, known), server]));
   return [...latest].map(([name, { role, process }]) => {
+    if (role === 'primary')
+      return `${name} accepted writes, but lacked lab's rows from the last primary, so it may be a former one. lab sent it no commit then, but your applications may have. lab needs to see those rows there, or its promotion.`;
     const lastRole = known.after.find(({ server }) => server?.process === process)?.server?.role ?? role;
     const start = `${name} accepted writes while it was a replica. lab sent it no commit then, but your applications may have.`;
     return lastRole === 'stopped-replica'

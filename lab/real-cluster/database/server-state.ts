@@ -7,7 +7,7 @@ const count = z.coerce.number().catch(0);
 
 /**
  * What a database server says about itself, and what database-server.pl makes of it. That program also reads
- * `read_only`, `busy`, and the counters of MariaDB: `applying`, `configured`, `applied` and `resets`.
+ * `read_only` and `busy`, and database-succession.pl reads `first_row`.
  */
 const Fields = z.object({
   role: ServerRole,
@@ -24,7 +24,6 @@ const Fields = z.object({
   uptime: count,
   /** For PostgreSQL. The timeline is hexadecimal. */
   timeline: text,
-  standbys: count,
   /** For MySQL: its server id, and that of the server with which it replicates both ways. */
   id: text,
   peer: text,
@@ -57,6 +56,8 @@ export const isWritableReplica = (server: ServerState | undefined): boolean =>
 export interface HostState {
   host: string;
   server: ServerState | undefined;
+  /** True if something runs there, but has not let lab ask what it is. */
+  refuses?: boolean;
 }
 
 /** Returns a host for each primary, if they do not all belong to one cluster; otherwise none. */

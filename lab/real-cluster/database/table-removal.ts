@@ -8,6 +8,8 @@ export interface Removal extends Pick<Question, 'known' | 'stateSql'> {
   url: string;
   hosts: readonly Host[];
   sql: Statements;
+  /** Where the writer keeps the current primary. */
+  primaryFile: string;
   /** The process of a server that has every row that was ever committed, if one is known. */
   completeProcess?: string | undefined;
   /** The servers that have had the table, and that no host of the URL leads to any more. */
@@ -16,26 +18,21 @@ export interface Removal extends Pick<Question, 'known' | 'stateSql'> {
 
 /** Returns lab's table as something to remove. drop-table.pl decides where it is dropped. */
 export function tableCreation(removal: Removal): Creation {
-  const { url, hosts, sql, known, stateSql, completeProcess = '', formerServers = [] } = removal;
-  const statements = [stateSql, sql.count, sql.noTable.source, sql.drop];
+  const { url, hosts, sql, known, stateSql, primaryFile, completeProcess = '', formerServers = [] } = removal;
+  const rowsSql = `${sql.count} ${sql.newest.replace('{number}', String(Number.MAX_SAFE_INTEGER))}`;
+  const words = [stateSql, primaryFile, rowsSql, sql.noTable.source, sql.drop, completeProcess];
   const logins = hosts.map(({ login }) => login);
   return {
     title: `the table ${sql.table} in ${url}`,
-    removal: perlCommand(
-      clientProgram('drop-table'),
-      knownArgument(known),
-      ...statements,
-      completeProcess,
-      ...logins,
-    ),
+    removal: perlCommand(clientProgram('drop-table'), knownArgument(known), ...words, ...logins),
     leftovers: (output) => {
-      const words =
+      const states =
         output
           .findLast((line) => line.startsWith('lab-tables '))
           ?.split(' ')
           .slice(1) ?? [];
       const places = [
-        ...hosts.map(({ name }, n) => ({ name, word: words[n] ?? 'silent' })),
+        ...hosts.map(({ name }, n) => ({ name, word: states[n] ?? 'silent' })),
         ...formerServers.map((name) => ({ name, word: 'former' })),
       ];
       return leftoverSentences(sql.table, places);
@@ -55,6 +52,8 @@ function leftoverSentences(table: string, places: readonly { name: string; word:
       return `The table ${table} may still be on ${names}, which did not answer. ${onPrimary}`;
     if (word === 'former')
       return `The table ${table} may still be on the former primary ${names}. ${onPrimary}`;
+    if (word === 'unproven')
+      return `The table ${table} is still on ${names}, because lab cannot prove that this is the only primary. Drop it only on the primary, if that still has it. A drop on a former primary may keep that from rejoining.`;
     if (word === 'primary') return `lab could not drop the table ${table} on ${names}; please do that.`;
     if (word === 'paired')
       return `The table ${table} is still on ${names}. Drop it on one server of the pair when each has caught up with the other; a row that arrives later would stop the replication.`;

@@ -49,21 +49,28 @@ export async function prepareDatabase(database: Database, site: Site, signal: Ab
       'name another database on the same servers',
     );
   const completeProcess = answers[first]?.server?.process;
-  site.removeAtEnd(tableCreation({ url, hosts, sql, known, stateSql, completeProcess }));
+  const primaryFile = `${site.keeper.folder}/primary`;
+  site.removeAtEnd(tableCreation({ url, hosts, sql, known, stateSql, primaryFile, completeProcess }));
   site.announce(`lab creates the table ${sql.table} in ${url}, and drops it at the end.`);
   await ensure(sql.create);
   await ensure(sql.trial);
   const [only] = endpoints.length === 1 ? endpoints : [];
-  const statements = [queries.atLogin(name), sql.create, `${sql.prepare} ${queries.inCommit}`, sql.commit];
+  const statements = [
+    queries.atLogin(name),
+    sql.newest,
+    sql.create,
+    `${sql.prepare} ${queries.inCommit}`,
+    sql.commit,
+  ];
   return {
     workload: 'sql-commit',
     endpoints,
     address: only && (await addressOn(site.machine, only.host, signal)),
-    table: ownTable({ database, hosts, sql, site, queries, before }),
+    table: ownTable({ database, hosts, sql, site, queries, before, primaryFile }),
     program: {
       program: clientProgram('commit-writer', { skipsMissed: true }),
       path: name,
-      extraArguments: [knownArgument(known), ...statements, sql.acknowledgement, ...logins],
+      extraArguments: [knownArgument(known), primaryFile, ...statements, sql.acknowledgement, ...logins],
     },
   };
 }

@@ -32,14 +32,6 @@ const commonFacts: Facts = {
     CONCAT(${status('wsrep_cluster_size')}, '/', ${status('wsrep_cluster_conf_id')}), NULL)`,
 };
 
-/** What MariaDB tells any user about its replication. */
-const counterFacts: Facts = {
-  applying: status('Slaves_running'),
-  configured: `(${status('Slave_heartbeat_period')} > 0)`,
-  applied: 'CRC32(@@global.gtid_slave_pos)',
-  resets: status('Com_reset'),
-};
-
 const groupFacts: Facts = {
   cluster: '@@global.group_replication_group_name',
   view: `(SELECT IF(SUM(member_id = @@global.server_uuid), CONCAT(COUNT(*), '/', BIT_XOR(CRC32(member_id))), NULL)
@@ -48,17 +40,16 @@ const groupFacts: Facts = {
 
 type Works = (sql: string) => Promise<boolean>;
 
-/** Returns the SQL for the state of MariaDB or MySQL, as far as the user may run it. */
+/** Returns the SQL for the state of MariaDB or MySQL. */
 export async function mysqlStateQueries(version: string, works: Works): Promise<StateQueries> {
-  const { names, facts, statusTable, lackingRight, seesSources } = version.includes('MariaDB')
+  const { names, facts, statusTable, grant, hasRight } = version.includes('MariaDB')
     ? await mariadbDialect(works)
     : await mysqlDialect(version, works);
-  const sources = seesSources ? `${names.sources} ` : '';
-  const replicas = seesSources && (await works(names.replicas)) ? `${names.replicas} ` : '';
+  const replicas = (await works(names.replicas)) ? `${names.replicas} ` : '';
   const select = (more: Facts = {}): string => {
     const fields = Object.entries({ ...facts, ...more }).map(([name, sql]) => `CONCAT('${name}=', ${sql})`);
     const from = `FROM ${statusTable} WHERE variable_name IN (${statusNames(facts).join(', ')})`;
-    return `${sources}SELECT CONCAT_WS(' ', 'lab-server', ${fields.join(', ')}) AS lab ${from};`.replaceAll(
+    return `${names.sources} SELECT CONCAT_WS(' ', 'lab-server', ${fields.join(', ')}) AS lab ${from};`.replaceAll(
       /\s+/g,
       ' ',
     );
@@ -74,37 +65,33 @@ export async function mysqlStateQueries(version: string, works: Works): Promise<
       const isRunning = `info LIKE CONCAT('%${table.replace('_', "', '_")}%')`;
       return `${begin} ${select({ busy: `EXISTS (SELECT 1 FROM information_schema.processlist WHERE ${isRunning})` })}`;
     },
-    lackingRight,
+    grant,
+    hasRight,
   };
 }
 
-interface Dialect extends Pick<StateQueries, 'lackingRight'> {
+interface Dialect extends Pick<StateQueries, 'grant' | 'hasRight'> {
   names: typeof currentNames;
   facts: Facts;
   statusTable: string;
-  seesSources: boolean;
 }
 
 async function mariadbDialect(works: Works): Promise<Dialect> {
-  const seesSources = await works(mariadbNames.sources);
   // server_uid is made of a hardware address and the port. Older releases lack it.
   const hasUid = await works('SELECT @@server_uid;');
-  const grant = 'GRANT SLAVE MONITOR ON *.* TO <user> (before MariaDB 10.5.9: REPLICATION CLIENT)';
   return {
     names: mariadbNames,
     facts: {
       ...commonFacts,
       data: "CONCAT(@@global.server_id, '-', CRC32(@@datadir))",
       ...(hasUid && { machine: `CONCAT(${address}, '-', CRC32(@@server_uid))` }),
-      ...(!seesSources && counterFacts),
     },
     statusTable: 'information_schema.global_status',
-    seesSources,
-    lackingRight: seesSources ? undefined : { grant, isEssential: false },
+    grant: 'GRANT SLAVE MONITOR ON *.* TO <user> (before MariaDB 10.5.9: REPLICATION CLIENT)',
+    hasRight: await works(mariadbNames.sources),
   };
 }
 
-/** MySQL tells a user without rights nothing about its replication. */
 async function mysqlDialect(version: string, works: Works): Promise<Dialect> {
   const isCurrent = version.localeCompare('8.0.22', 'en', { numeric: true }) >= 0;
   const names = isCurrent ? currentNames : olderNames;
@@ -115,14 +102,14 @@ async function mysqlDialect(version: string, works: Works): Promise<Dialect> {
   );
   const seesGroup = !hasGroup || (await works(`SELECT 1 FROM ${members};`));
   const grants = [
-    ...(seesSources ? [] : ['GRANT REPLICATION CLIENT ON *.* TO <user>']),
-    ...(seesGroup ? [] : [`GRANT SELECT ON ${members} TO <user>`]),
+    'GRANT REPLICATION CLIENT ON *.* TO <user>',
+    ...(hasGroup ? [`GRANT SELECT ON ${members} TO <user>`] : []),
   ];
   return {
     names,
     facts: { ...commonFacts, data: '@@global.server_uuid', ...(hasGroup && groupFacts) },
     statusTable: 'performance_schema.global_status',
-    seesSources,
-    lackingRight: grants.length === 0 ? undefined : { grant: grants.join('; '), isEssential: true },
+    grant: grants.join('; '),
+    hasRight: seesSources && seesGroup,
   };
 }

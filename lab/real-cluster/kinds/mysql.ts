@@ -114,6 +114,7 @@ function statementsOn(schema: string, name: string): Statements {
     // The limit overrides sql_select_limit.
     read: `SELECT record FROM ${table} LIMIT 4294967295; ROLLBACK;`,
     count: `SELECT CONCAT('lab-rows ', COUNT(*)) AS lab FROM ${table};`,
+    newest: `SELECT CONCAT('lab-newest ', COALESCE(MAX(n), -1)) AS lab FROM ${table} WHERE n < {number};`,
     drop,
     noTable: /^ERROR 1146\b/m,
   };

@@ -17,8 +17,7 @@ const optionalFacts = {
   data: '(SELECT system_identifier FROM pg_catalog.pg_control_system())',
   timeline: 'CASE WHEN NOT pg_is_in_recovery() THEN left(pg_walfile_name(pg_current_wal_lsn()), 8) END',
   // A subscriber of logical replication is a replica that accepts writes.
-  sources: `(SELECT '0:running' FROM pg_catalog.pg_subscription WHERE subenabled AND subdbid = ${thisDatabase} LIMIT 1)`,
-  standbys: '(SELECT count(*) FROM pg_catalog.pg_stat_replication)',
+  sources: `(SELECT CASE WHEN subenabled THEN '0:running' ELSE '0:stopped' END FROM pg_catalog.pg_subscription WHERE subdbid = ${thisDatabase} ORDER BY 1 LIMIT 1)`,
 };
 
 function select(facts: Record<string, string>): string {
@@ -32,11 +31,10 @@ export async function postgresStateQueries(works: (sql: string) => Promise<boole
   const allWork = await works(select(optionalFacts));
   for (const [name, sql] of Object.entries(optionalFacts))
     if (allWork || (await works(select({ [name]: sql })))) usable[name] = sql;
-  const { standbys, ...ofServer } = usable;
-  const facts = { ...commonFacts, ...ofServer };
+  const facts = { ...commonFacts, ...usable };
   return {
     state: select(facts),
-    survey: select({ ...facts, ...usable }),
+    survey: select(facts),
     inCommit: select(facts),
     atLogin: (table) => {
       // The name is split, so that two of these queries do not see each other.
@@ -44,6 +42,7 @@ export async function postgresStateQueries(works: (sql: string) => Promise<boole
       const busy = `EXISTS (SELECT 1 FROM pg_catalog.pg_stat_activity WHERE ${isRunning})::int`;
       return `\\echo lab-connected\n${select({ ...facts, busy })}`;
     },
-    lackingRight: undefined,
+    grant: 'GRANT SELECT (subdbid, subenabled) ON pg_catalog.pg_subscription TO <user>',
+    hasRight: 'sources' in usable,
   };
 }

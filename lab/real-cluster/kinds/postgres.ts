@@ -96,6 +96,7 @@ function statementsOn(schema: string, name: string): Statements {
     // After a write, a pooler that balances reads stays with the primary.
     read: `BEGIN; DELETE FROM ${table} WHERE false; SELECT record FROM ${table}; ROLLBACK;`,
     count: `SELECT 'lab-rows ' || count(*) FROM ${table};`,
+    newest: `SELECT 'lab-newest ' || coalesce(max(n), -1) FROM ${table} WHERE n < {number};`,
     drop: `DROP TABLE IF EXISTS ${table};`,
     noTable: /\b42P01:/,
   };

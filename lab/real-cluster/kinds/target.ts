@@ -70,8 +70,9 @@ export interface StateQueries {
   inCommit: string;
   /** With `busy`, which says that a statement on the table is still running. */
   atLogin: (name: string) => string;
-  /** Set if the user may not see the state of the replication. If that is essential, there is no other way. */
-  lackingRight: { grant: string; isEssential: boolean } | undefined;
+  /** The GRANT that the user needs to see the state of the replication. */
+  grant: string;
+  hasRight: boolean;
 }
 
 /** The SQL for lab's table. It runs after that for the state, on the same connection. */
@@ -92,6 +93,8 @@ export interface Statements {
   read: string;
   /** Prints `lab-rows <count>`. */
   count: string;
+  /** Prints `lab-newest` and the highest number of a row before `{number}`, or -1. */
+  newest: string;
   drop: string;
   /** Matches the error of a server that does not have the table, in Perl too. */
   noTable: RegExp;

@@ -41,7 +41,9 @@ export function cautionsOf(seen: Observations, events: readonly TimelineEvent[])
     ...mountCautions(seen.clients),
     ...unsteadyCautions(seen),
     ...seen.clients.flatMap((client) => standbyCautions(client, seen)),
-    ...seen.clients.flatMap(({ table }) => table?.cautions() ?? []),
+    ...seen.clients.flatMap(
+      ({ name, table }) => table?.cautions(seen.data.find(({ client }) => client === name)) ?? [],
+    ),
     ...outputCautions(seen.command, seen.clientOutputFile),
     ...servers.flatMap((server) => serverCautions(server, events)),
     ...unknownManagerCautions(servers),

@@ -187,6 +187,9 @@ function clusterFactsOf(
 
 const nfsPort = 2049;
 
+const hasNameChanged = (client: string, events: readonly TimelineEvent[]): boolean =>
+  events.some(({ kind, node }) => kind === 'name-changed' && node === client);
+
 function servicesOf({ clients, callers }: Observations, events: readonly TimelineEvent[]): ServiceFacts[] {
   const groups = [
     ...Map.groupBy(clients, (client) => `${client.serviceAddress} ${client.workload}`).values(),
@@ -195,7 +198,7 @@ function servicesOf({ clients, callers }: Observations, events: readonly Timelin
     const [first] = group;
     const { endpoints, folder, serviceAddress } = first;
     // No rule may look for an address that the clients have stopped using.
-    const hasMoved = events.some(({ kind, node }) => kind === 'name-changed' && node === first.name);
+    const hasMoved = hasNameChanged(first.name, events);
     const addresses = serviceAddress === undefined || hasMoved ? [] : [serviceAddress];
     const portOfMount = folder !== undefined && isNfs(folder.mount) ? nfsPort : null;
     return {
@@ -214,11 +217,12 @@ function measurementOf(seen: Observations, takeovers: SeenTakeover[], cautions: 
     const { type = '', source = '', options = [] } = folder?.mount ?? {};
     const whyLost = lost.get(name);
     const written = seen.data.find(({ client }) => client === name);
+    const course = { beganMs: seen.beganMs, hasNameChanged: hasNameChanged(name, seen.journal.events) };
     return {
       target: target.text,
       client: name,
       ...(target.kind === 'folder' && { path: target.path }),
-      ...(table && { table: table.name, database: table.servers(written, seen.beganMs) }),
+      ...(table && { table: table.name, database: table.servers(written, course) }),
       ...(folder && { mount: { type, source, options: withoutSecrets(options.join(',')) } }),
       ...(whyLost !== undefined && { whyLost }),
     };

@@ -32,7 +32,7 @@ export function sameServerClause(record: Measured): string | undefined {
     const changes = later.map(({ change }) => change);
     if (first === undefined || changes.includes('takeover') || changes.includes('unclear')) continue;
     if (changes.includes('no-promotion'))
-      return `the database at ${first.name} was restarted, and none of its standbys was promoted`;
+      return `the database at ${first.name} was restarted, and nothing shows that another server took over`;
     return `the same server, ${first.name}, answered before and after${changes.length > 0 ? ' its restart' : ''}`;
   }
   const holder = soleHolderOf(record);

@@ -42,6 +42,7 @@ export type EventKind =
   | 'writes-fail'
   | 'write-hangs' // a write had not returned when the run ended
   | 'client-tries' // one event per stall, which lists when the client retransmitted or tried to connect
+  | 'client-paused' // lab's programs on a client of a real cluster stood still for `ms`, until this time
   | 'name-changed' // on a client of a real cluster, the name of the service resolves differently
   | 'lock-taken'
   | 'lock-lost'

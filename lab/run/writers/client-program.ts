@@ -6,12 +6,8 @@ const requestFiles = [
   'address-request.pl',
   'address-redirect.pl',
 ] as const;
-const databaseToolFiles = [
-  'tool-common.pl',
-  'attempts.pl',
-  'database-server.pl',
-  'database-hosts.pl',
-] as const;
+const databaseFiles = ['attempts.pl', 'database-server.pl', 'database-succession.pl'] as const;
+const databaseToolFiles = ['tool-common.pl', ...databaseFiles, 'database-hosts.pl'] as const;
 
 /** The programs that run on clients, each with the Perl files that are concatenated to build it. */
 export const clientPrograms = {
@@ -20,7 +16,7 @@ export const clientPrograms = {
   'sql-writer': ['common.pl', 'sql-writer.pl', 'write-loop.pl'],
   'connection-probe': ['common.pl', 'http-request.pl', 'connection-probe.pl', 'write-loop.pl'],
   'address-probe': ['common.pl', 'attempts.pl', ...requestFiles, 'address-probe.pl', 'write-loop.pl'],
-  'commit-writer': ['common.pl', 'attempts.pl', 'database-server.pl', 'commit-writer.pl', 'write-loop.pl'],
+  'commit-writer': ['common.pl', ...databaseFiles, 'commit-writer.pl', 'write-loop.pl'],
   'ask-database': [...databaseToolFiles, 'ask-database.pl'],
   'drop-table': [...databaseToolFiles, 'drop-table.pl'],
   application: ['common.pl', 'application.pl'],

@@ -1,9 +1,10 @@
 # Commits each record as a row, through the database's own client program, which stays connected. A commit is acknowledged when that
 # program prints the server's answer.
 #
-# Its own arguments: what is known of the servers (database-server.pl); the SQL that prints the state of a server at a login; the SQL
-# that creates the table; the SQL that prepares row {number} with the text {record}, and prints the state again; the SQL that commits
-# the row; a pattern for the answer to it; and for each server the shell command that logs in.
+# Its own arguments: what is known of the servers (database-server.pl); the file for the current primary (database-succession.pl); the
+# SQL that prints the state of a server at a login; the SQL that prints its newest row before row {number}; the SQL that creates the
+# table; the SQL that prepares row {number} with the text {record}, and prints the state again; the SQL that commits the row; a pattern
+# for the answer to it; and for each server the shell command that logs in.
 #
 # A row is committed only if the server has just said that it is a primary, so neither a demotion nor a pooler can mislead the writer.
 #
@@ -13,12 +14,12 @@
 # Besides its operations, it prints "P <number> <server>" for the first commit on each server, "X <server>" for a writable server that
 # it avoids, and "U <number>" for a commit that it has sent without getting an answer.
 
-my ($known, $login_sql, $create_sql, $prepare_sql, $commit_sql, $acknowledgement, @commands) = @further;
+my ($known, $primary_file, $login_sql, $newest_sql, $create_sql, $prepare_sql, $commit_sql, $acknowledgement, @commands) = @further;
 my ($late_ms, $login_limit_ms, $most_logins, $head_start_ms) = (1e3, 30e3, 24, 500);
 my ($first_patience_ms, $most_patience_ms) = (2e3, 10e3);
 my @hosts = map { { command => $_, next_login => 0, unanswered => 0 } } @commands;
 my ($session, @logins, $lacks_table, $favourite, %avoided);
-my ($turn, $next_login, $favoured_until) = (0, 0, 0);
+my ($turn, $next_login, $favoured_until, $next_row) = (0, 0, 0, $first);
 my ($last_process, $last_commit) = ('', now());
 remember($known);
 
@@ -28,6 +29,7 @@ my @errors = (
   [ENOENT => qr/\b42P01:|^ERROR 1146\b/m],
   [EAGAIN => qr/the database system is|too many|^ERROR (?:1040|1047)\b/m],
   [EACCES => qr/\b42501:|authentication failed|no password|pg_hba\.conf|^ERROR (?:1044|1045|1129|1130|1142)\b/m],
+  [ENORIGHT => qr/^ERROR 1227\b/m],
   [ECERT => qr/certificate/],
   [ENONAME => qr/could not translate host name|^ERROR 2005\b/m],
   [ETIMEDOUT => qr/timeout expired|timed out|\(110\b|system error: 110\b/],
@@ -50,12 +52,27 @@ sub server_on {
   return $connection->{server} if $connection->{server};
   my $server = server_in($connection->{text}) // return undef;
   decide_roles($server);
-  my $is_avoided = $server->{role} =~ /replica/ && !$avoided{"$server->{process} $server->{role}"}++;
+  if ($server->{role} eq 'primary' && !is_proven($server, $connection->{text})) {
+    return undef unless has_shown_rows($connection);
+    $server->{unproven} = 1;
+  }
+  my $is_avoided = ($server->{role} =~ /replica/ || $server->{unproven}) && !$avoided{"$server->{process} $server->{role}"}++;
   print 'X ', line_of($server), "\n" if $is_avoided;
   return $connection->{server} = $server;
 }
 
-sub refusal_of { $error_of_role{ $_[0]{role} } // ($_[0]{busy} ? 'EAGAIN' : undef) }
+# Asks for the newest row, once. Returns true when the server has answered that.
+sub has_shown_rows {
+  my ($connection) = @_;
+  syswrite $connection->{input}, $newest_sql =~ s/\{number\}/$next_row/r . "\n" unless $connection->{was_asked}++;
+  return defined newest_row_in($connection->{text}) || error_in($connection->{text}) eq 'ENOENT';
+}
+
+sub refusal_of {
+  my ($server) = @_;
+  return 'EUNPROVEN' if $server->{unproven};
+  return $error_of_role{ $server->{role} } // ($server->{busy} ? 'EAGAIN' : undef);
+}
 
 sub log_in {
   my ($host) = @_;
@@ -97,7 +114,7 @@ sub log_in_again {
   log_in($host);
 }
 
-sub is_ready { !$_[0]{has_ended} && server_on($_[0]) && !refusal_of($_[0]{server}) }
+sub is_ready { server_on($_[0]) && !$_[0]{has_ended} && !refusal_of($_[0]{server}) }
 sub has_failed { $_[0]{has_ended} || $_[0]{server} || now() - $_[0]{started} > $login_limit_ms }
 
 sub end_logins {
@@ -172,6 +189,7 @@ sub note_commit {
 
 sub operate {
   my ($n, $record) = @_;
+  $next_row = $n;
   until ($session) {
     log_in_again();
     ($session, my $error) = follow_logins();
@@ -183,11 +201,12 @@ sub operate {
   # A standby that was far behind takes over without the table.
   $prepare = "$create_sql\n$prepare" if $lacks_table;
   my $late_at = now() + $late_ms;
-  undef $session->{server};
+  delete @$session{qw(server was_asked)};
   my $error = await_answer($prepare, $late_at, sub { server_on($session) });
   return $error if $error;
   my $server = $session->{server};
   return replace_session(undef, refusal_of($server)) if refusal_of($server);
+  begin_turn($server, $n, $primary_file);
   $error = await_answer($commit, $late_at, sub { $session->{text} =~ /$acknowledgement/m });
   if ($error) { print "U $n\n" }
   else { note_commit($n, $server); $lacks_table = 0 }

@@ -30,9 +30,3 @@ sub ask_hosts {
   }
   return @asked;
 }
-
-# Returns a function for ask_hosts that runs the SQL only on a primary.
-sub on_primary {
-  my ($sql) = @_;
-  return sub { decide_roles($_[0]); $_[0]{role} eq 'primary' ? $sql : '' };
-}

@@ -1,7 +1,7 @@
 # Decides what a database server is. Every program that changes a database asks here first, because a replica may be writable.
 #
 # A server answers the SQL for its state with the line "lab-server name=value ...", after the tables of SHOW REPLICA STATUS and
-# SHOW REPLICAS if the user may see them. ServerState in real-cluster/database/server-state.ts describes the names.
+# SHOW REPLICAS. ServerState in real-cluster/database/server-state.ts describes the names.
 #
 #     server_in($text)        returns the server that has answered in a program's output, or undef
 #     find_pairs(@servers)    recognises two servers that replicate from each other; only for the healthy cluster
@@ -9,7 +9,7 @@
 #     line_of($server)        returns it as "name=value ..."
 #     remember($lines)        takes over what an earlier program has found out, from such lines
 
-my (%peer_of, %promotable, %trusted, %member, $knows_start);
+my (%peer_of, %promotable, %member);
 
 sub fields_of { return { map { split /=/, $_, 2 } split ' ', $_[0] } }
 sub line_of { join ' ', map { "$_=$_[0]{$_}" } sort keys %{ $_[0] } }
@@ -44,7 +44,7 @@ sub server_in {
   my $text = without_boxes($_[0]);
   my ($line) = $text =~ /^lab-server (.*)\n/m or return undef;
   my $server = fields_of($line);
-  $server->{process} = join '/', map { $_ // '' } @$server{qw(data machine started)};
+  $server->{process} = join '/', map { $server->{$_} // '' } qw(data machine started);
   $server->{sources} //= join ',', map { source_in($_) } rows_with('(?:Master|Source)_Server_Id', $text);
   $server->{replicas} = join ',', map { $_->{server_id} // () } rows_with('Server_Id', $text);
   return $server;
@@ -70,32 +70,21 @@ sub check_pair {
   delete @peer_of{ $server->{id}, $peer } unless $server->{sources} =~ /^(?:0|$peer):\w+$/;
 }
 
-sub history_of { "$_[0]{data}/" . ($_[0]{applied} // '') }
-
-# Without the right to see the sources, MariaDB's counters must do. They still show a source after RESET REPLICA ALL.
-sub may_have_source {
-  my ($server) = @_;
-  return 0 if $server->{resets};
-  return 1 if $server->{configured};
-  return $knows_start && $server->{applied} && !$server->{cluster} && !$trusted{ history_of($server) };
-}
-
 sub role_of {
   my ($server) = @_;
   return 'read-only' if $server->{read_only};
   return 'outsider' if !$server->{view} && ($server->{cluster} || $member{ $server->{data} });
   return 'primary' if $server->{peer};
-  return 'replica' if $server->{applying} || $server->{sources} =~ /:(?:half|running)/;
-  return 'primary' unless $server->{sources} || may_have_source($server);
+  return 'replica' if $server->{sources} =~ /:(?:half|running)/;
+  return 'primary' unless $server->{sources};
   # Replication also stops for a backup, or at an error. But to switch read_only off as well is a promotion.
   return $promotable{ $server->{process} } ? 'primary' : 'stopped-replica';
 }
 
 sub learn_from {
   my ($server) = @_;
-  my $is_primary = $server->{role} eq 'primary';
   $promotable{ $server->{process} } = 1 if $server->{role} eq 'read-only' || $server->{promoted};
-  $trusted{ history_of($server) } = 1 if $is_primary;
+  follow_succession($server);
   $member{ $server->{data} } = 1 if $server->{view};
 }
 
@@ -113,6 +102,5 @@ sub remember {
   for my $server (map { fields_of($_) } split /\n/, $_[0]) {
     $server->{peer} ? pair(@$server{qw(id peer)}) : check_pair($server);
     learn_from($server);
-    $knows_start = 1;
   }
 }

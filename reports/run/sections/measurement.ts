@@ -72,9 +72,9 @@ function databaseFacts({ answering, hosts }: DatabaseServers): [string, Text][] 
   );
   return [
     ['Commits went to', servers.join(', then ')],
-    ...hosts.map(({ host, before, after }): [string, Text] => [
+    ...hosts.map(({ host, before, after, refusedLogin }): [string, Text] => [
       `Role of ${host}`,
-      `before: ${before ?? 'no answer'}; after: ${after ?? 'no answer'}`,
+      `before: ${before ?? 'no answer'}; after: ${after ?? (refusedLogin === true ? 'login refused' : 'no answer')}`,
     ]),
   ];
 }

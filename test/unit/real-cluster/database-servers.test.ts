@@ -1,5 +1,9 @@
 import { expect } from 'chai';
-import { answeringServersOf } from '../../../lab/real-cluster/database/answering-servers.ts';
+import {
+  answeringServersOf,
+  type Surroundings,
+} from '../../../lab/real-cluster/database/answering-servers.ts';
+import { hostStatesOf } from '../../../lab/real-cluster/database/ask-hosts.ts';
 import {
   parseServerState,
   separatePrimariesOf,
@@ -23,22 +27,35 @@ describe('the next server of a database', () => {
     ['was running already', '', 'uptime=600 since_commit=8', 'takeover'],
     ['has the same MAC address', 'mac=a', 'mac=a', 'restart'],
     ['has the same MAC address and a new timeline', 'mac=a', 'mac=a timeline=2', 'restart'],
-    ['has only the same address', '', 'uptime=2 since_commit=8', 'unclear'],
+    ['has only the same address', '', 'uptime=2 since_commit=8', 'no-promotion'],
     ['has the same data on another machine', 'mac=a', 'mac=b', 'unclear'],
-    ['has only a new timeline', '', 'timeline=2', 'unclear'],
+    ['has only a new timeline', '', 'timeline=2', 'no-promotion'],
     ['has a new timeline at another address', '', 'timeline=2 address=192.0.2.2:5432', 'takeover'],
-    ['has the same timeline in spite of standbys', 'standbys=1', '', 'no-promotion'],
+    ['has only another address', '', 'address=192.0.2.2:5432', 'no-promotion'],
+    [
+      'has a new timeline and address on one MAC',
+      'mac=a',
+      'mac=a timeline=2 address=192.0.2.2:5432',
+      'no-promotion',
+    ],
+    [
+      'has the same host name and another port',
+      'machine=a',
+      'machine=b address=192.0.2.50:1',
+      'no-promotion',
+    ],
     ['has the same host name', 'machine=a', 'machine=a', 'restart'],
     ['has the same id and another host name', 'machine=a', 'machine=b', 'unclear'],
     ['has another id and host name', 'machine=a', 'machine=b data=8', 'takeover'],
   ];
-  const changeOf = (before: string, after: string, beganMs = 1000) => {
+  const usual = { after: [], isLocal: false, beganMs: 1000, hasNameChanged: false };
+  const changeOf = (before: string, after: string, more: Partial<Surroundings> = {}) => {
     const first = server(`process=old ${before}`);
     const turns = [
       { server: first, fromMs: 0 },
       { server: server(`process=new ${after}`), fromMs: 9000 },
     ];
-    const known = { before: [{ host: 'vip', server: first }], after: [], isLocal: false, beganMs };
+    const known = { ...usual, before: [{ host: 'vip', server: first }], ...more };
     return answeringServersOf(turns, known)[1]?.change;
   };
   for (const [title, before, after, change] of cases)
@@ -47,15 +64,26 @@ describe('the next server of a database', () => {
     });
 
   it('is not taken for a restart because it answers behind the same two proxies', () => {
-    const [old, next] = [server('process=old'), server('process=new address=192.0.2.2:5432')];
+    const [old, next] = [server('process=old'), server('process=new timeline=2 address=192.0.2.2:5432')];
     const behindBoth = (state: typeof old) => ['lb1', 'lb2'].map((host) => ({ host, server: state }));
     const turns = [old, next].map((state, n) => ({ server: state, fromMs: 9000 * n }));
-    const known = { before: behindBoth(old), after: behindBoth(next), isLocal: false, beganMs: 1000 };
-    expect(answeringServersOf(turns, known)[1]).to.include({ name: '192.0.2.2:5432', change: 'unclear' });
+    const known = { ...usual, before: behindBoth(old), after: behindBoth(next) };
+    expect(answeringServersOf(turns, known)[1]).to.include({ name: '192.0.2.2:5432', change: 'takeover' });
   });
 
+  it('may be another machine with the same disk if the name has moved', () => {
+    expect(changeOf('', 'address=192.0.2.2:5432', { hasNameChanged: true })).to.equal('unclear');
+  });
+
+  for (const timeline of [1, 2])
+    it(`is no other one at a second address of the first, on timeline ${timeline}`, () => {
+      const second = 'address=192.0.2.2:5432';
+      const before = hostsWith('process=old', `process=old ${second}`);
+      expect(changeOf('mac=a', `mac=b ${second} timeline=${timeline}`, { before })).to.equal('no-promotion');
+    });
+
   it('proves nothing if the server changed even before the fault', () => {
-    expect(changeOf('', 'uptime=600', 10_000)).to.equal('unclear');
+    expect(changeOf('', 'uptime=600', { beganMs: 10_000 })).to.equal('unclear');
   });
 });
 
@@ -74,6 +102,30 @@ describe('the primaries of a database', () => {
   for (const [title, states, areSeparate] of cases)
     it(`are ${areSeparate ? 'separate' : 'not separate'}: ${title}`, () => {
       expect(separatePrimariesOf(hostsWith(...states))).to.deep.equal(areSeparate ? ['db1', 'db2'] : []);
+    });
+});
+
+describe('a host without a state', () => {
+  const cases: [output: string, refuses: boolean][] = [
+    ['failed: Connection refused', false],
+    ['failed: timeout expired', false],
+    ['no answer within 10 s', false],
+    ["ERROR 2002 (HY000): Can't connect to server on 'db1' (115)", false],
+    [
+      'FATAL:  the database system is not accepting connections\nDETAIL:  Hot standby mode is disabled.',
+      false,
+    ],
+    ['failed: Connection refused\nfailed: FATAL:  sorry, too many clients already', true],
+    ['FATAL:  the database system is shutting down', true],
+    ['failed: fe_sendauth: no password supplied', true],
+    ["ERROR 1045 (28000): Access denied for user 'app'", true],
+    ['ERROR 2026 (HY000): TLS/SSL error', true],
+    ['ERROR 1227 (42000): you need the SLAVE MONITOR privilege', true],
+  ];
+  for (const [output, refuses] of cases)
+    it(`${refuses ? 'may be a primary' : 'is none'} after ${JSON.stringify(output)}`, () => {
+      const [host] = hostStatesOf([{ name: 'db1' }], [{ server: undefined, isDone: false, output }]);
+      expect(host?.refuses).to.equal(refuses);
     });
 });
 

@@ -55,9 +55,7 @@ describe('lab measure on a folder', function () {
       ];
       const { code } = await runLab(folder, ['measure', share, ...client, '--for', '2s', '--', hang], env);
       const record = recordIn(folder);
-      const wasInterrupted = (record.stallSeconds ?? 0) >= 1;
-      expect(verdictOf(record, 'failover-seen')).to.equal(wasInterrupted ? 'pass' : 'unknown');
-      if (!wasInterrupted) expect(code).to.equal(2);
+      expect([code, verdictOf(record, 'failover-seen')]).to.deep.equal([2, 'unknown']);
       expect(verdictOf(record, 'own-client-works')).to.equal('pass');
       expect(record.applications?.[0]?.verified).to.equal(true);
       expect(record.measurement?.command).to.include({ endedMs: null });
