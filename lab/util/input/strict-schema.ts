@@ -2,9 +2,19 @@ import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import { didYouMean } from './did-you-mean.ts';
 import { inQuotes, messageOf, unlessThrows } from '../errors.ts';
+import { durationSeconds } from '../time/duration.ts';
 
-/** `maxStall` of lab.yaml and nightly.yaml, in seconds. */
-export const MaxStall = z.number().positive().max(86_400).optional();
+/** `maxStall` of lab.yaml and nightly.yaml. It is written as for --max-stall, and parsed into seconds. */
+export const MaxStall = z
+  .union([z.number().positive().max(86_400), z.string()], 'expected a duration, e.g. 30, 30s or 2m')
+  .transform((value, context) => {
+    if (typeof value === 'number') return value;
+    const seconds = unlessThrows(() => durationSeconds(value, 'maxStall'));
+    if (seconds !== undefined) return seconds;
+    context.addIssue('expected a duration of at most one day, e.g. 30, 30s or 2m');
+    return z.NEVER;
+  })
+  .optional();
 
 /** A zod object that refuses unknown keys and suggests similar ones. */
 export function strictShape<Shape extends z.ZodRawShape>(shape: Shape) {

@@ -1,4 +1,14 @@
-import { LineCounter, isMap, isNode, isScalar, isSeq, parseDocument, visit, type Document } from 'yaml';
+import {
+  LineCounter,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  parseDocument,
+  visit,
+  type Document,
+  type Scalar,
+} from 'yaml';
 import type { z } from 'zod';
 import { UsageError, messageOf } from '../errors.ts';
 import { brokenCharacter } from './decode-text.ts';
@@ -26,6 +36,7 @@ export function readYaml(
   rejectUnicodeSpaces(text, file);
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
+  rejectTags(document, lines, file);
   const syntaxError = document.errors[0];
   if (syntaxError !== undefined)
     throw new UsageError(
@@ -33,6 +44,7 @@ export function readYaml(
       'check the indentation, brackets and quotes there and in the line before',
     );
   rejectBrokenCharacters(document, lines, file);
+  rejectSplitUrls(document, lines, file);
   const lineNumberOf: LineNumberOf = (path) => {
     const offset = offsetOf(document, path);
     return offset === undefined ? undefined : lines.linePos(offset).line;
@@ -47,6 +59,39 @@ export function readYaml(
     // toJS throws if an alias is undefined, or if aliases expand to a huge value.
     throw new UsageError(`${file}: ${messageOf(error)}`);
   }
+}
+
+/** @throws UsageError for a tag. YAML would drop it, and `! pgrep x` would become its opposite. */
+function rejectTags(document: Document, lines: LineCounter, file: string): void {
+  visit(document, {
+    Node: (_key, node) => {
+      if (node.tag === undefined) return;
+      throw new UsageError(
+        `${file}, line ${lines.linePos(startOf(node) ?? 0).line}: YAML takes a leading ! for a tag, and drops it`,
+        "put the whole value in quotes, e.g. '! pgrep nginx'",
+      );
+    },
+  });
+}
+
+/** @throws UsageError for a list such as `[postgres://db1,db2/shop]`, in which YAML sees two items */
+function rejectSplitUrls(document: Document, lines: LineCounter, file: string): void {
+  const isPlain = (node: unknown): node is Scalar => isScalar(node) && node.type === 'PLAIN';
+  const isUrl = ({ value }: Scalar): boolean => String(value).includes('://');
+  visit(document, {
+    Seq: (_key, { items }) => {
+      for (const [n, item] of items.entries()) {
+        const next = items[n + 1];
+        if (!isPlain(item) || !isPlain(next) || !isUrl(item) || isUrl(next)) continue;
+        const [start = 0, end = 0] = item.range ?? [];
+        if (startOf(next) === end + 1)
+          throw new UsageError(
+            `${file}, line ${lines.linePos(start).line}: YAML ends a URL at its comma, and begins another item`,
+            'put each item of the list in quotes',
+          );
+      }
+    },
+  });
 }
 
 /** @throws UsageError if a key or value has bytes of another encoding. In a comment, they do no harm. */

@@ -11,6 +11,33 @@ function complaintOf(text: string): UsageError {
   return yamlErrorOf(parsed.error?.issues[0], lineOf, (path) => (path.length === 0 ? ['list'] : ['name']));
 }
 
+describe('YAML that would lose its meaning', () => {
+  for (const value of [
+    '! pgrep x',
+    '!pgrep x',
+    '! "x"',
+    '!',
+    '[! a]',
+    '{ db1: ! a }',
+    '!!str a',
+    '! [ -e x ]',
+  ])
+    it(`is refused for its tag: ${value}`, () => {
+      expect(() => readYaml(`a: 1\nb: ${value}\n`, 'x.yaml')).to.throw(UsageError, /^x\.yaml, line 2: .*tag/);
+    });
+
+  for (const value of ['[app:postgres://a@db1,db2/shop]', '[app:/mnt, mysql://db1:3306,db2:3306/shop]'])
+    it(`is refused for the comma in its URL: ${value}`, () => {
+      expect(() => readYaml(`b: ${value}\n`, 'x.yaml')).to.throw(UsageError, /^x\.yaml, line 1: .*comma/);
+    });
+
+  it('is read if it is clear', () => {
+    const text = "- '! a'\n- a && ! b\n- x://a,b\n- [a,b]\n- [x://a,x://b]\n- [x://a, b]\n- ['x://a,b']\n";
+    const lists = [['a', 'b'], ['x://a', 'x://b'], ['x://a', 'b'], ['x://a,b']];
+    expect(readYaml(text, 'x.yaml').value).to.eql(['! a', 'a && ! b', 'x://a,b', ...lists]);
+  });
+});
+
 describe('lines of YAML', () => {
   it('are found through keys and lists, else through the nearest parent', () => {
     const { lineOf } = readYaml('# c\na:\n  - b\n  - c: 1\n    d:\n      - e\n', 'x.yaml');
