@@ -1,7 +1,12 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
+import type { LineOf } from '../util/input/yaml.ts';
 
 const command = z.string().trim().min(1).max(10_000);
+const commandByMachine = z
+  .record(z.string(), command)
+  .refine((commands) => Object.keys(commands).length > 0, 'names no machine, so it would check nothing')
+  .meta({ minProperties: 1 });
 const oneOrMore = z.union([z.string().min(1), z.array(z.string().min(1)).min(1)]);
 const networkForms = z.union([z.ipv4(), z.ipv6(), z.cidrv4(), z.cidrv6()]);
 const network = z
@@ -22,7 +27,7 @@ export const ProjectOptions = z.strictObject({
     .optional()
     .describe('For your Vagrant project: the machines to break. Default: all that are not clients'),
   healthy: z
-    .union([command, z.record(z.string(), command)])
+    .union([command, commandByMachine])
     .optional()
     .describe('For your Vagrant project: a command that succeeds on every server of a healthy cluster'),
   allow: z
@@ -37,6 +42,8 @@ export interface VagrantProject extends Omit<ProjectOptions, 'targets'> {
   /** The absolute path of the Vagrantfile. */
   file: string;
   targets: readonly string[];
+  /** The key `settings` of its lab.yaml, not yet checked. */
+  configured?: { settings: Record<string, unknown>; lineOf: LineOf };
 }
 
 /** Also true for a name such as `Vagrantfile.test`, but not for a stack in TypeScript or JavaScript. */

@@ -215,7 +215,8 @@ function settingsOf(
   const stackHas = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
   const given = Object.entries(spelledAsSettings(stack, choice.set ?? {}));
   const fromCli = Object.fromEntries(given.filter(([name]) => stackHas(name)));
-  const inLabYaml = defaultStack?.name === stack.name ? defaultStack : undefined;
+  const inLabYaml =
+    stack.project?.configured ?? (defaultStack?.name === stack.name ? defaultStack : undefined);
   const overrides = {
     ...(inLabYaml && checkedSettings(stack, inLabYaml.settings, inLabYaml.lineOf, ['settings'])),
     ...checkedSettings(stack, config.settings ?? {}, lineOf, ['settings'], stackHas),

@@ -36,7 +36,9 @@ const Config = z.strictObject({
     .describe(
       'Settings of the stack, see: lab list settings. nfs.version: 4.1 and nfs: { version: 4.1 } mean the same',
     ),
-  maxStall: MaxStall.describe('Longest stall in seconds that passes. Default: calculated from the settings'),
+  maxStall: MaxStall.describe(
+    'Longest stall that passes, e.g. 30 or 30s. Default: calculated from the settings',
+  ),
   boxes: z.record(z.string(), z.unknown()).optional(),
   image: PackageSource.optional().describe("Where Debian's packages and cloud images come from"),
   twin: TwinOptions.optional().describe('For the twin of your own cluster, see docs/guides/own-cluster.md'),
@@ -60,19 +62,20 @@ export interface LabConfig extends Omit<z.infer<typeof Config>, 'boxes'> {
 
 /**
  * Reads `<cwd>/lab.yaml`. A missing file gives an empty configuration.
+ * @param name the file's name in messages
  * @throws UsageError with the line number of the problem
  */
-export async function readConfig(cwd: string): Promise<LabConfig> {
-  const text = await readConfigFile(join(cwd, configFile), configFile);
-  if (text === undefined) return { lineOf: () => configFile };
-  const config = parseConfig(text);
+export async function readConfig(cwd: string, name = configFile): Promise<LabConfig> {
+  const text = await readConfigFile(join(cwd, configFile), name);
+  if (text === undefined) return { lineOf: () => name };
+  const config = parseConfig(text, name);
   const { stack } = config;
   return stack !== undefined && isPath(stack) ? { ...config, stack: resolve(cwd, stack) } : config;
 }
 
 /** @throws UsageError with the line number of the problem */
-export function parseConfig(text: string): LabConfig {
-  const { value, lineOf, lineNumberOf } = readYaml(text, configFile);
+export function parseConfig(text: string, name = configFile): LabConfig {
+  const { value, lineOf, lineNumberOf } = readYaml(text, name);
   const parsed = Config.safeParse(value);
   if (!parsed.success) throw yamlErrorOf(parsed.error.issues[0], lineOf, validKeysAt);
   const { boxes, ...rest } = parsed.data;

@@ -26,6 +26,7 @@ import { allSettingsOf, isPerRun, spelledAsSettings } from '../../stack/applicat
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Blueprint, Settings } from '../../stack.ts';
 import { configFile, providerSettings, readConfig, askedProvider, type LabConfig } from './config.ts';
+import { configFor } from './project-config.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import {
   clientAndLoadSettings,
@@ -80,7 +81,7 @@ export async function clusterRequest(context: CliContext, asked: ClusterOptions)
   const config = await readConfig(context.cwd);
   const chosen = await chosenStack(context, asked, config);
   if (chosen === undefined) throw noStack();
-  return resolveRequest(chosen, asked, config);
+  return resolveRequest(chosen, asked, await configFor(chosen.stack, config, context.cwd));
 }
 
 /** Like `clusterRequest`, for the commands that only print a cluster, and so also take the period edition. */
@@ -102,14 +103,15 @@ export async function labRequest(
   options: GlobalOptions & { maxStall?: string | undefined },
   asked: ClusterOptions & { takesProject?: boolean },
 ): Promise<RequestedLab & Given & { inherited: string[] }> {
-  const config = await readConfig(context.cwd);
-  ensureFilesTrusted(join(context.cwd, configFile), config.settings);
-  const maxStallSeconds = maxStallOf(options.maxStall) ?? config.maxStall;
+  const here = await readConfig(context.cwd);
+  ensureFilesTrusted(join(context.cwd, configFile), here.settings);
   const home = labsHome(context.cwd);
   const labs = await listLabs(home);
-  const namedStack = await chosenStack(context, asked, config);
+  const namedStack = await chosenStack(context, asked, here);
   const { chosen, name } = await stackAndName(namedStack, options.name, labs, context);
   const { project } = chosen.stack;
+  const config = await configFor(chosen.stack, here, context.cwd);
+  const maxStallSeconds = maxStallOf(options.maxStall) ?? config.maxStall;
   if (project !== undefined)
     ensureProjectIsUsable(
       project,

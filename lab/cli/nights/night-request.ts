@@ -8,6 +8,7 @@ import { parseShard } from '../../campaigns/nightly/shard.ts';
 import type { LabTime, Provider } from '../../provider.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, readConfig, askedProvider } from '../labs/config.ts';
+import { readProjectConfig } from '../labs/project-config.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { clientAndLoadSettings, assignments, defaultOut, maxStallOf, repeatOf, seedOf } from '../options.ts';
 import { stacks } from '../registry/stacks.ts';
@@ -81,10 +82,11 @@ export async function nightProvider(
   project?: VagrantProject,
 ): Promise<{ provider: Provider; choice: ProviderChoice; time: LabTime | undefined }> {
   const labConfig = await readConfig(context.cwd);
+  const ofProject = project && (await readProjectConfig(project.file, context.cwd));
   const choice =
     askedProvider(options, context.env, {}) ??
     (fromNightlyYaml === undefined ? undefined : { name: fromNightlyYaml, why: `from ${nightlyFile}` }) ??
-    askedProvider(options, context.env, labConfig) ??
+    askedProvider(options, context.env, ofProject ?? labConfig) ??
     (project && (await providerOfProject(project, context))) ??
     bestProvider(await vagrantCandidates(context.env));
   // Choose virtual or real time once, so that the night's new and existing clusters all use the same kind of
@@ -164,8 +166,11 @@ export async function loadUserFiles(request: NightRequest, context: CliContext, 
   const isOnlyDefault =
     defaultStack !== undefined && (named ?? []).every((each) => stackOfVariant(each) === defaultStack.name);
   const namedIn = chosen.stacks === undefined ? inFile && file : '--stacks';
+  // A project has its settings even if lab.yaml names no stack.
+  const hasProject = [...own.stacks.values()].some(({ stack }) => stack.project !== undefined);
+  const toDescribe = hasProject && defaultStack === undefined ? { ...labConfig, settings: {} } : labConfig;
   return {
-    describeStacks: ({ cells }: Night) => stacksLine(cells, namedIn, labConfig, defaultStack),
+    describeStacks: ({ cells }: Night) => stacksLine(cells, namedIn, toDescribe, defaultStack),
     /** The request, with the paths of stack and scenario files replaced by their names. */
     request: {
       ...request,

@@ -27,6 +27,7 @@ describe('lab.yaml', () => {
     'virtualTime: { mips: 500, flushMs: 0 }\n',
     'virtualTime: { flushMs: 12.5 }\n',
     'maxStall: 30\n',
+    'maxStall: 30 s\n',
   ];
   const refused = [
     'image: { mirror: /srv/debian }\n',
@@ -41,7 +42,7 @@ describe('lab.yaml', () => {
     'virtualTime: { flushMs: 1001 }\n',
     'virtualTime: { flush: 1 }\n',
     'maxStall: 0\n',
-    'maxStall: 30 s\n',
+    'healthy: {}\n',
     'edition: old\n',
     'stack: 5\n',
     'stack:\n',
@@ -59,6 +60,7 @@ describe('lab.yaml', () => {
 
   for (const { text, says } of [
     { text: 'stack: a\nprovidr: qemu\n', says: /^lab\.yaml, line 2: unknown key providr$/ },
+    { text: 'maxStall: 2d\n', says: /^lab\.yaml, line 1: maxStall: expected a duration/ },
     { text: 'stack: [a]\n', says: /^lab\.yaml, line 1: stack: / },
     { text: '\n\nedition: old\n', says: /^lab\.yaml, line 3: edition: / },
     { text: 'stack: a\nsettings: 5\n', says: /^lab\.yaml, line 2: settings: / },
