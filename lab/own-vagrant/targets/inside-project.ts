@@ -1,13 +1,15 @@
 // A snapshot undoes only what is written to the project's own disks.
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { nodeNamed } from '../../machines/topology.ts';
 import type { Lab } from '../../provider.ts';
 import { isOnNetwork, mountOf, optionOf, parseMount, type Mount } from '../../real-cluster/clients/mounts.ts';
-import type { Target } from '../../real-cluster/kinds/target.ts';
+import type { Database, Target } from '../../real-cluster/kinds/target.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { hasAddress, type KnownMachine } from '../machines/known-machines.ts';
+import { hostsOfDatabase, variablesOverriding } from './database-hosts.ts';
 import { machineOfTarget } from './roles.ts';
 
 type Machines = Pick<Lab, 'machine'>;
@@ -27,15 +29,15 @@ export async function checkedTarget(
   const ensureInside = async (hosts: readonly string[]): Promise<void> => {
     for (const host of hosts) {
       const addresses = await addressesOf(host, name === undefined ? undefined : lab.machine(name), signal);
-      const isInside = (address: string): boolean =>
-        machines.some((each) => hasAddress(each, address)) || (name !== undefined && isLoopback(address));
-      const outside = addresses.find((each) => !isInside(each));
       if (addresses.length === 0) throw refusal(target, `${name ?? 'this host'} cannot resolve ${host}`);
-      if (outside !== undefined)
-        throw refusal(target, `no machine of the project has the address ${outside}`);
+      const [reason] = addresses.flatMap((each) => whyOutside(each, name, machines) ?? []);
+      if (reason !== undefined) throw refusal(target, reason);
     }
   };
-  if (target.kind === 'database') await ensureInside(target.endpoints.map(({ host }) => host));
+  if (target.kind === 'database') {
+    await ensureInside(hostsOf(target));
+    await ensureNotOverridden(target, lab, machines, signal);
+  }
   if (target.kind === 'address') await ensureInside([target.host]);
   if (target.kind !== 'folder') return target;
 
@@ -62,6 +64,59 @@ export async function checkedTarget(
 const hostTypes = ['vboxsf', '9p', 'virtiofs'];
 
 const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
+
+/** @param client the machine that uses the address; undefined for this host */
+function whyOutside(
+  address: string,
+  client: string | undefined,
+  machines: readonly KnownMachine[],
+): string | undefined {
+  if (client !== undefined && isLoopback(address)) return undefined;
+  const holders = machines.filter((each) => hasAddress(each, address));
+  if (holders.length === 0) return `no machine of the project has the address ${address}`;
+  if (client !== undefined) return undefined;
+  // Examples are the bridge of Docker, and the NAT of VirtualBox.
+  if (Object.values(networkInterfaces()).some((all) => all?.some((each) => each.address === address)))
+    return `this host has the address ${address} too`;
+  if (holders.length > 1 && holders.length === machines.length)
+    return `every machine has the address ${address}, so it leads to none of them from this host`;
+  return undefined;
+}
+
+function hostsOf(target: Target & Database): string[] {
+  const found = hostsOfDatabase(target.url);
+  if ('doubt' in found) throw doubt(target, found.doubt, 'write each host into the URL, and no service');
+  if (found.usesSocket && target.destination === undefined)
+    throw refusal(target, 'it is a socket of this host');
+  return found.hosts;
+}
+
+async function ensureNotOverridden(
+  target: Target & Database,
+  lab: Machines,
+  machines: readonly KnownMachine[],
+  signal: AbortSignal,
+): Promise<void> {
+  const variables = variablesOverriding(target);
+  if (variables.length === 0) return;
+  const name = machineOfTarget(target);
+  let isSet = (variable: string): boolean => (process.env[variable] ?? '') !== '';
+  if (name !== undefined) {
+    const [, user = nodeNamed(machines, name).ssh.user] = /^(.*)@/.exec(target.destination ?? '') ?? [];
+    const { stdout } = await lab.machine(name).exec(`sudo -n -i -u ${shellQuote(user)} env`, { signal });
+    isSet = (variable) => new RegExp(`^${variable}=.`, 'm').test(stdout);
+  }
+  const set = variables.find(isSet);
+  if (set !== undefined)
+    throw doubt(target, `${set} on ${name ?? 'this host'} can override its hosts`, `unset ${set} there`);
+}
+
+function doubt({ text }: Target, reason: string, hint: string): UsageError {
+  return new UsageError(
+    `lab cannot tell whether the target ${inQuotes(text)} is inside the project: ${reason}`,
+    hint,
+  );
+}
 
 function refusal({ text }: Target, reason: string): UsageError {
   return new UsageError(

@@ -5,6 +5,7 @@ import { checkedTarget } from '../../../lab/own-vagrant/targets/inside-project.t
 import { proposalOf, proposedTargets } from '../../../lab/own-vagrant/targets/propose.ts';
 import { ensureMachinesExist, serversOf, targetsOf } from '../../../lab/own-vagrant/targets/roles.ts';
 import { failureOf } from '../../fakes/failure.ts';
+import { fakeLab } from '../../fakes/lab.ts';
 import { machineOf, mountLine } from './known-machine.ts';
 
 const db1 = machineOf('db1', { address: '192.168.56.11', ports: [22, 5432] });
@@ -87,6 +88,22 @@ describe('a target of a Vagrant project', () => {
     ['app cannot resolve elsewhere', 'app:http://elsewhere/'],
     ['no machine of the project has the address 192.168.56.1', 'app:tcp://192.168.56.1:22'],
     ['no machine of the project has the address 127.0.0.1', 'http://127.0.0.1:8080/'],
+    ['defaults', 'postgres:///shop'],
+    ['defaults', 'mysql:///shop'],
+    ['defaults', 'app:mysql:///shop'],
+    ['defaults', 'postgres://a@192.168.56.11,:5433/shop'],
+    ['defaults', 'postgres://a@192.168.56.11/shop?host=192.168.56.12,'],
+    ['cannot tell', 'postgres://a@192.168.56.11/shop?host='],
+    ['cannot tell', 'postgres://a@192.168.56.11/shop;a=b?host=127.0.0.1'],
+    ['service', 'postgres://a@192.168.56.11/shop?service=production'],
+    ['address 127.0.0.1', 'postgres:///shop?host=127.0.0.1'],
+    ['address 127.0.0.1', 'postgres://a@192.168.56.11/shop?hostaddr=192.168.56.12,127.0.0.1'],
+    ['cannot tell', 'postgres://a@192.168.56.11/shop?hostaddr=127%2E0.0.1'],
+    ['address 198.51.100.7', 'app:postgres://a@db1/shop?host=db1&host=production'],
+    ['socket of this host', 'postgres://a@%2Ftmp/shop'],
+    ['socket of this host', 'postgres://a@192.168.56.11/shop?host=/tmp'],
+    ['socket of this host', 'mysql://a@192.168.56.11/shop?socket=/tmp/mysql.sock'],
+    ['PGHOSTADDR on app', 'app:postgres://a@db1/shop', 'HOME=/', 'PGHOSTADDR=198.51.100.7'],
     ['it is a folder of this host', '/tmp'],
     ['it is in the synced folder /vagrant', 'app:/link', '/vagrant/data'],
     ['it is a folder of this host', 'app:/srv', '/srv', mountLine('/srv', 'vboxsf', 'share')],
@@ -97,6 +114,29 @@ describe('a target of a Vagrant project', () => {
     it(`is refused: ${text}, ${reason}`, async () => {
       expect((await failureOf(check(text, ...answers))).message).to.include(reason);
     });
+
+  for (const text of [
+    'postgres://a@192.168.56.11,192.168.56.12:5433/shop?target_session_attrs=read-write&options=-cx%3Dy',
+    'app:postgres:///shop?host=db1',
+    'app:postgres:///shop?host=/run/postgresql',
+    'app:mysql://a@db1/shop?defaults-extra-file=/etc/app.cnf',
+  ])
+    it(`is accepted: ${text}`, async () => {
+      expect((await check(text)).kind).to.equal('database');
+    });
+
+  it('is refused if this host would not reach a machine at its address', async () => {
+    const refusalOf = async (address: string, holders: number) => {
+      const all = machines.map((each, n) => (n < holders ? machineOf(each.name, { address }) : each));
+      const [target] = targetsOf(projectWith(`mysql://a@${address}/shop`));
+      const lab = fakeLab().lab;
+      return (
+        target && (await failureOf(checkedTarget(target, lab, all, new AbortController().signal))).message
+      );
+    };
+    expect(await refusalOf('127.0.0.1', 1)).to.include('this host has the address');
+    expect(await refusalOf('198.51.100.15', 3)).to.include('every machine has the address');
+  });
 
   it("may be a client's own proxy", async () => {
     expect((await check('app:postgres://a@127.0.0.1/shop')).destination).to.equal('app');
