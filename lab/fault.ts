@@ -64,6 +64,12 @@ export interface Fault {
    * first.
    */
   readonly healsInside?: true;
+  /**
+   * Does the slow part of `inject` beforehand, without any effect on the cluster. It may be called twice, or not
+   * at all.
+   * @returns true if the fault is prepared, so that it will take effect while `inject` runs
+   */
+  prepare?(context: Pick<FaultContext, 'lab' | 'node'>): Promise<boolean>;
   /** Injects the fault, and returns without waiting for its effect. */
   inject(context: FaultContext): Promise<void>;
   /**

@@ -33,6 +33,11 @@ export interface ProjectStage {
   readonly cutOffMachine: string | undefined;
   /** Begins a period whose stalls are measured. It lasts until the next one begins. */
   readonly window: (name: string, title: string) => void;
+  /**
+   * Does the slow part of injecting these faults, and waits until the clients have got over that. Call it before
+   * their window begins.
+   */
+  readonly prepare: (faults: readonly { fault: Fault; node: string }[]) => Promise<void>;
   /** Injects a fault, and waits for proof that it took effect. */
   readonly inject: (fault: Fault, node: string) => Promise<unknown>;
   readonly heal: (fault: Fault, node: string) => Promise<void>;

@@ -36,6 +36,7 @@ export async function failOver(
   faults: readonly FaultOn[],
   title: string,
 ): Promise<void> {
+  await stage.prepare(faults);
   stage.window('failover', title);
   for (const { fault, node } of faults) await stage.inject(fault, node);
   await stage.rest();

@@ -92,6 +92,27 @@ describe('rules that guests keep', () => {
     return await rig.run(node, [...looks, files].join('; '));
   }
 
+  it('have no effect while they are only prepared', async () => {
+    const rate = { kind: 'rate', bytesPerSecond: 10_000, queueBytes: 5000 } as const;
+    const prepared = await network.prepareRules?.([
+      rule(drop, nfs01ToSv01),
+      rule(drop, { from: 'sv02', to: 'sv01' }),
+      rule(rate, { from: 'nfs01', to: 'nfs02' }),
+    ]);
+    const received = async () => [
+      (await ping('sv01', 'nfs01')).received,
+      (await ping('sv01', 'sv02')).received,
+    ];
+    expect([await received(), await network.rules()]).to.eql([[3, 3], []]);
+    expect(await rig.run('nfs02', 'tc qdisc show')).to.not.include('tbf');
+    await prepared?.switchOn();
+    expect(await received()).to.eql([0, 0]);
+    expect(await rig.run('nfs02', 'tc qdisc show')).to.include('tbf');
+    const active = await network.rules();
+    expect(active.map(({ id }) => id)).to.have.members([...(prepared?.ids ?? [])]);
+    expect(Math.max(...active.map(({ expiresInMs }) => expiresInMs))).to.be.at.most(60_000);
+  });
+
   it('come back at a boot, unless they have ended', async () => {
     await rig.run('sv01', 'mount -t tmpfs none /var/lib && mkdir -p /var/lib/lab/network-rules');
     const input = guestProgram(

@@ -62,6 +62,16 @@ async function runSteps(
 ): Promise<void> {
   const { topology, faultTargets: targets } = stage;
   const lasting: { fault: Fault; node: string }[] = [];
+  // Only the first step can be prepared before the window, because a reboot would undo that for a later one.
+  const [firstStep] = steps;
+  const prepared =
+    firstStep !== undefined && isFault(firstStep)
+      ? targetsOf(firstStep, servers).map((node) => ({
+          fault: faultOf(firstStep, servers, { node, topology, targets }),
+          node,
+        }))
+      : [];
+  await stage.prepare(prepared);
 
   /** A server must run before anything inside it can be healed. */
   async function heal(node: string): Promise<void> {
@@ -78,7 +88,8 @@ async function runSteps(
     if (command !== undefined)
       return stage.runCommand({ node, title: `the scenario runs a command on ${node}`, command, mayFail });
     if (step.do === 'heal') return heal(node);
-    const fault = faultOf(step, servers, { node, topology, targets });
+    const early = step === firstStep ? prepared.find((each) => each.node === node) : undefined;
+    const fault = early?.fault ?? faultOf(step, servers, { node, topology, targets });
     await stage.inject(fault, node);
     if (restarts(fault.effects)) await stage.heal(fault, node);
     else lasting.push({ fault, node });

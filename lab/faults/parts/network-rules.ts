@@ -1,11 +1,13 @@
 import { labClock } from '../../util/time/lab-clock.ts';
 import { defaultTtlMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
-import type { ActiveRule, LabNetwork, NetworkRule } from '../../machines/fabric/network.ts';
+import type { ActiveRule, LabNetwork, NetworkRule, PreparedRules } from '../../machines/fabric/network.ts';
 import { together } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/time/wait.ts';
 
 /** A rule without its time to live, which the fault adds. */
 export type RuleRequest = Omit<NetworkRule, 'ttlMs'>;
+
+type Site = Pick<FaultContext, 'lab' | 'node'>;
 
 /**
  * If no frame has matched after this fraction of the time limit, the link counts as idle, and the active
@@ -21,22 +23,39 @@ const idleAfterShare = 0.1;
  */
 export function rulesFault(
   what: Pick<Fault, 'name' | 'title' | 'effects' | 'programs'>,
-  requests: (context: FaultContext) => RuleRequest[],
+  requests: (context: Site) => RuleRequest[],
   verb: string,
   { ttlMs = defaultTtlMs, provenWithinMs = 30_000 }: FaultTimeLimits = {},
 ): Fault {
   const added: string[] = [];
+  const preparedOn = new Map<string, PreparedRules>();
+  const prepare = async (site: Site): Promise<boolean> => {
+    if (preparedOn.has(site.node)) return true;
+    const prepared = await site.lab.network.prepareRules?.(
+      requests(site).map((each) => ({ ...each, ttlMs })),
+    );
+    if (prepared === undefined) return false;
+    preparedOn.set(site.node, prepared);
+    added.push(...prepared.ids);
+    return true;
+  };
   return {
     ...what,
     needs: ['network-rules'],
     programs: ['perl', 'nft', ...(what.programs ?? [])],
     ttlMs,
 
+    prepare,
+
     inject: async (context) => {
-      const { network } = context.lab;
-      await changeRules(network, requests(context), async (request) =>
-        added.push(await network.addRule({ ...request, ttlMs })),
-      );
+      const { lab, node } = context;
+      if (!(await prepare(context))) {
+        for (const request of requests(context)) added.push(await lab.network.addRule({ ...request, ttlMs }));
+        return;
+      }
+      const prepared = preparedOn.get(node);
+      preparedOn.delete(node);
+      await prepared?.switchOn();
     },
 
     proven: async (context) => {
@@ -67,8 +86,9 @@ export function rulesFault(
     },
 
     heal: async ({ lab }) => {
-      await changeRules(lab.network, added, (id) => lab.network.removeRule(id));
+      await removeRules(lab.network, added);
       added.length = 0;
+      preparedOn.clear();
     },
 
     healed: async (context) => {
@@ -89,16 +109,12 @@ export function rulesFault(
 }
 
 /**
- * Applies a change to each rule. If the rules live in the guests, the changes run in parallel: each takes
- * seconds, and a partition would otherwise be one-way in the meantime.
+ * If the rules live in the guests, they are removed in parallel: each takes seconds, and a partition would
+ * otherwise be one-way in the meantime.
  */
-async function changeRules<T>(
-  { observer }: LabNetwork,
-  items: readonly T[],
-  change: (item: T) => Promise<unknown>,
-): Promise<void> {
-  if (observer === 'fabric') for (const item of items) await change(item);
-  else await together(items.map((item) => () => change(item)));
+async function removeRules(network: LabNetwork, ids: readonly string[]): Promise<void> {
+  if (network.observer === 'fabric') for (const id of ids) await network.removeRule(id);
+  else await together(ids.map((id) => () => network.removeRule(id)));
 }
 
 function isSame(rule: ActiveRule, request: RuleRequest): boolean {

@@ -17,6 +17,8 @@ export interface LabNetwork {
   rules(): Promise<ActiveRule[]>;
   /** Applies a rule at once and returns its id. It ends after ttlMs, even if this process has died. */
   addRule(rule: NetworkRule): Promise<string>;
+  /** Present if adding a rule takes time. Does all the work for these rules, except for giving them effect. */
+  prepareRules?(rules: readonly NetworkRule[]): Promise<PreparedRules>;
   /** Ends a rule; returns true if it was still in force. Safe to call twice. */
   removeRule(id: string): Promise<boolean>;
   /** Reports the network events that match the filter, from now on. */
@@ -31,6 +33,12 @@ export interface LabNetwork {
    * was seen.
    */
   lastFrameFromMs(node: string, network?: string): Promise<number | null>;
+}
+
+export interface PreparedRules {
+  readonly ids: readonly string[];
+  /** Gives effect to all of them, at some moment between this call and its return. Their ttlMs begins then. */
+  switchOn(): Promise<void>;
 }
 
 const name = z.string().min(1);

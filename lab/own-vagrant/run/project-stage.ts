@@ -57,6 +57,9 @@ export interface OpenStage {
 /** Once the command `healthy` has succeeded, only a failback may still follow. */
 const afterHealthyMs = 15_000;
 
+/** A stall that lab's own work has caused shows within this time. */
+const settleMs = 2000;
+
 export function openProjectStage(parts: StageParts): OpenStage {
   const { project, machines, lab, settings, running, cutOff, progress, signal } = parts;
   const { journal, clients } = running;
@@ -107,12 +110,26 @@ export function openProjectStage(parts: StageParts): OpenStage {
     await watchClients(Math.min(afterHealthyMs, msOf('watch')));
   }
 
+  const prepare: ProjectStage['prepare'] = async (planned) => {
+    for (const { fault, node } of planned)
+      if (fault.prepare !== undefined)
+        await log.step(`prepare ${fault.title} on ${node}`, async () => await fault.prepare?.({ lab, node }));
+    // After an earlier step, the clients may rightly be blocked.
+    if (played.windows.length > 0 || planned.every(({ fault }) => fault.prepare === undefined)) return;
+    const clients = [...running.writers, ...running.callers];
+    const limits = { atLeastMs: settleMs, blockedMs: msOf('wait') };
+    await log.step('wait until the clients work steadily', () =>
+      untilSteady(running, clients, limits, signal),
+    );
+  };
+
   const stage: ProjectStage = {
     topology: lab.topology,
     faultTargets: faultTargetsOf(lab.topology),
     servers,
     cutOffMachine: cutOff && machineOfTarget(cutOff.target),
     until,
+    prepare,
     inject: (fault, node) => {
       forget();
       return faults.inject(fault, node);

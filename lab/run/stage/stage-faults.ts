@@ -109,8 +109,8 @@ export function stageFaults(
   };
 
   /** Adds the fault to the record, and to the list of active faults, before anything is broken. */
-  const begin = async (fault: Fault, node: string): Promise<ActiveFault> => {
-    ensureValidEffects(fault);
+  /** @param uncertaintyMs returns how much later the fault may have taken effect */
+  const begin = async (fault: Fault, node: string, uncertaintyMs: () => number): Promise<ActiveFault> => {
     const consoleFromByte = await lab.consoleBytes(node);
     const injectedMs = labClock.nowMs();
     const injectedOnRunMs = round(injectedMs - journal.runStartMs);
@@ -134,7 +134,12 @@ export function stageFaults(
     active.push(entry);
     observers.leave(node);
     for (const each of [...writers, ...(applications?.writers ?? [])]) if (each.client === node) each.leave();
-    log.note(`${fault.title} on ${node}`, 'fault-injected', node, fault.name, statedEffects(fault));
+    const text = `${fault.title} on ${node}`;
+    const hostMs = labClock.nowMs();
+    journal.noteDatedBy(
+      { ...statedEffects(fault), source: 'lab', kind: 'fault-injected', text, node, subject: fault.name },
+      () => ({ hostMs, uncertaintyMs: uncertaintyMs() }),
+    );
     return entry;
   };
 
@@ -142,10 +147,17 @@ export function stageFaults(
     results,
     inject: (fault, node) =>
       log.step(`inject ${fault.title} on ${node}`, async () => {
-        const { context, result } = await begin(fault, node);
+        ensureValidEffects(fault);
+        const isPrepared = (await fault.prepare?.({ lab, node })) === true;
+        let switchingMs = 0;
+        const { context, result, injectedMs } = await begin(fault, node, () => switchingMs);
         await fault.inject(context);
         // Measure `elapsedMs` from here. The fault is already in effect, so it has lasted at least that long.
         const reportedMs = labClock.nowMs();
+        if (isPrepared) {
+          switchingMs = reportedMs - injectedMs;
+          result.proof.push(`it took effect within ${Math.ceil(switchingMs)} ms`);
+        }
         const { proof, lostMs } = await fault.proven(context);
         [result.provenMs, result.provenAt] = timesNow(journal);
         result.proof.push(...proof);

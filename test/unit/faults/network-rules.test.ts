@@ -4,6 +4,12 @@ import type { Fault, FaultContext } from '../../../lab/fault.ts';
 import { partition } from '../../../lab/faults/partition.ts';
 import { delayed, lossy, throttled } from '../../../lab/faults/slow-link.ts';
 import type { ActiveRule, NetworkRule } from '../../../lab/machines/fabric/network.ts';
+import { watchCluster } from '../../../lab/run/observe/cluster-watch.ts';
+import { startJournal } from '../../../lab/run/observe/journal.ts';
+import { stageFaults } from '../../../lab/run/stage/stage-faults.ts';
+import { stageLog } from '../../../lab/run/stage/stage-log.ts';
+import { silent } from '../../../lab/util/progress.ts';
+import { pause } from '../../../lab/util/time/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab, fakeTopology } from '../../fakes/lab.ts';
 
@@ -70,6 +76,37 @@ describe('faults that are rules on frames', () => {
       expect(fault.ttlMs).to.equal(5000);
       await fault.heal(context);
     });
+
+  it('date a partition from when its rules are switched on, with the time that this takes', async () => {
+    const { context, hit } = rig();
+    const { lab } = context;
+    const journal = startJournal();
+    const moments = { preparedMs: Infinity, onMs: Infinity };
+    lab.network.prepareRules = async (rules) => {
+      await pause(30);
+      moments.preparedMs = journal.nowMs();
+      const switchOn = async (): Promise<void> => {
+        await pause(20);
+        for (const [n, rule] of rules.entries())
+          await lab.network.addRule(rule).then(() => {
+            hit(n);
+          });
+        moments.onMs = journal.nowMs();
+      };
+      return { ids: [], switchOn };
+    };
+    const observers = { leave: () => undefined, rejoin: () => Promise.resolve() };
+    const faults = stageFaults(
+      { lab, journal, observers, writers: [], signal: never },
+      watchCluster(journal, ['nfs01', 'nfs02'], undefined),
+      stageLog(journal, silent, never),
+    );
+    await faults.inject(partition(peers, quick), 'nfs01');
+    const { atMs = NaN, uncertaintyMs = NaN } =
+      journal.events.find(({ kind }) => kind === 'fault-injected') ?? {};
+    expect(faults.results[0]?.injectedMs).to.be.within(moments.preparedMs, moments.onMs);
+    expect(moments.onMs).to.be.within(atMs, atMs + uncertaintyMs);
+  });
 
   it('go one way where that is asked, on every network that is named, between all where no peer is', async () => {
     const { context, added } = rig();

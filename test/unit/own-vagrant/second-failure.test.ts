@@ -8,6 +8,7 @@ async function stepsWith(successor: string | undefined): Promise<string[]> {
   const stage: Partial<ProjectStage> = {
     servers: ['db1', 'db2', 'db3'],
     window: () => undefined,
+    prepare: () => Promise.resolve(),
     inject: (_fault, node) => note(`break ${node}`),
     heal: (_fault, node) => note(`heal ${node}`),
     active: () => Promise.resolve(successor),

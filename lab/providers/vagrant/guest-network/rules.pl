@@ -1,6 +1,7 @@
 # Applies network rules inside a guest, to the frames that it receives. In Perl, which every guest has. Arguments:
 #
-#     add KEY=VALUE...   applies the receiver's part of a rule (keys: ruleWords in rules.ts)
+#     add KEY=VALUE...   applies the receiver's part of a rule (keys: ruleArguments in rules.ts); with dormant=1, it has no effect yet
+#     wake ID...         prints `ready`, waits for a line, switches these dormant rules on together, and prints `on`
 #     remove ID          ends a rule; prints `removed` or `none`
 #     boot               applies the rules of the boot before, for the time that they have left
 #     list               prints `ID MILLISECONDS-LEFT HITS RULE` for each; RULE is the text that `add` was given
@@ -28,7 +29,7 @@ $ENV{PATH} = '/usr/sbin:/usr/bin:/sbin:/bin'; $ENV{LC_ALL} = 'C';
 $SIG{HUP} = $SIG{PIPE} = 'IGNORE';
 my ($directory, $lasting) = ('/run/lab/network-rules', '/var/lib/lab/network-rules');
 my %priority = (drop => 1000000, loss => 1000001, delay => 1000002, rate => 1000002, shape => 1000003);
-my ($drainSeconds, $lockSeconds) = (5, 20);
+my ($drainSeconds, $lockSeconds, $dormantSeconds) = (5, 50, 7200);
 
 sub now { int(clock_gettime(CLOCK_MONOTONIC) * 1000) }
 
@@ -105,14 +106,17 @@ sub table {
   my $statement = $isShare ? "numgen random mod 1000000 < $rule->{a} counter drop" : $kind =~ /^(drop|loss)$/ ? 'counter drop' : 'counter';
   my @lines = $kind eq 'loss' && $rule->{a} == 0 ? () : senders($rule->{macs}) . $statement;
   my $chains = join '', map { chain($_, $priority{$kind}, @lines) } nics($rule);
-  nft($kind eq 'loss' ? 'nft_numgen' : 'nf_tables', "table netdev lab_$rule->{id} {\n$chains}\n");
+  my $flags = $rule->{dormant} ? "  flags dormant;\n" : '';
+  nft($kind eq 'loss' ? 'nft_numgen' : 'nf_tables', "table netdev lab_$rule->{id} {\n$flags$chains}\n");
 }
+
+sub shapes { return !$_[0]{dormant} && $_[0]{kind} =~ /^(delay|rate)$/ }
 
 # By NIC, the classes that delay or slow down frames, with what the rules of each add up to. A class takes the frames of one
 # sender; sender 0 stands for all those without a class of their own.
 sub paths {
   my %of;
-  for my $rule (grep { $_->{kind} eq 'delay' || $_->{kind} eq 'rate' } rules()) {
+  for my $rule (grep { shapes($_) } rules()) {
     push @{ $of{$_} }, $rule for nics($rule);
   }
   my %paths;
@@ -222,7 +226,7 @@ sub end {
   unlink "$directory/$rule->{id}";
   tolerate('sync', $lasting) if unlink "$lasting/$rule->{id}";
   tolerate('nft', 'delete', 'table', 'netdev', "lab_$rule->{id}");
-  shape() if $rule->{kind} eq 'delay' || $rule->{kind} eq 'rate';
+  shape() if shapes($rule);
 }
 
 my $lock;
@@ -250,17 +254,32 @@ sub start_timer {
   POSIX::_exit(0);
 }
 
-sub add {
+sub end_after {
   my ($rule, $leftMs) = @_;
+  my $earlier = timer_of($rule);
+  kill 'TERM', $earlier if defined $earlier;
   $rule->{ends} = now() + $leftMs;
-  die "lab-failed NIC: there is no $_\n" for grep { !-e "/sys/class/net/$_" } map { card($_) } nics($rule);
+  $rule->{until} //= time * 1000 + $leftMs unless $rule->{dormant};
   save($rule);
   $rule->{timer} = start_timer($rule);
   save($rule);
+}
+
+sub keep_for_boot {
+  my ($rule) = @_;
+  return if $rule->{dormant} || !-d $lasting;
+  save($rule, $lasting);
+  run('sync', 'sync', "$lasting/$rule->{id}", $lasting);
+}
+
+sub add {
+  my ($rule, $leftMs) = @_;
+  die "lab-failed NIC: there is no $_\n" for grep { !-e "/sys/class/net/$_" } map { card($_) } nics($rule);
+  end_after($rule, $rule->{dormant} ? $dormantSeconds * 1000 : $leftMs);
   eval {
     table($rule);
-    shape() if $rule->{kind} eq 'delay' || $rule->{kind} eq 'rate';
-    if (-d $lasting) { save($rule, $lasting); run('sync', 'sync', "$lasting/$rule->{id}", $lasting) }
+    shape() if shapes($rule);
+    keep_for_boot($rule);
     1;
   } and return;
   my $why = $@;
@@ -268,7 +287,27 @@ sub add {
   die $why;
 }
 
-# `until` is a time of the host, from which the guest has just got its own.
+# If lab goes away instead of sending its line, the rules are removed.
+sub wake {
+  my @ids = @_;
+  local $| = 1;
+  flock $lock, LOCK_UN;
+  print "ready\n";
+  my $isWanted = defined <STDIN>;
+  lock_rules();
+  my @rules = grep { $_ } map { load($_) } @ids;
+  unless ($isWanted) { end($_) for @rules; return }
+  die "lab-failed wake: a rule has ended before it was switched on\n" if @rules < @ids;
+  # A table that is added again without its flag wakes up.
+  nft('nf_tables', join '', map { "add table netdev lab_$_\n" } @ids);
+  delete $_->{dormant} for @rules;
+  if (grep { shapes($_) } @rules) { save($_) for @rules; shape() }
+  print "on\n";
+  end_after($_, $_->{ttl}) for @rules;
+  keep_for_boot($_) for @rules;
+}
+
+# `until` is on the wall clock, which continues through a boot.
 sub boot {
   for my $rule (rules($lasting)) {
     my $leftMs = $rule->{until} - time * 1000;
@@ -282,6 +321,7 @@ my ($verb, @words) = @ARGV;
 eval {
   lock_rules();
   if ($verb eq 'add') { my $rule = { map { split /=/, $_, 2 } @words }; add($rule, $rule->{ttl}) }
+  elsif ($verb eq 'wake') { wake(@words) }
   elsif ($verb eq 'boot') { boot() }
   elsif ($verb eq 'remove') {
     my $rule = load($words[0]);
@@ -290,7 +330,7 @@ eval {
     print $active ? "removed\n" : "none\n";
   }
   elsif ($verb eq 'list') {
-    for my $rule (rules()) {
+    for my $rule (grep { !$_->{dormant} } rules()) {
       my $hits = hits($rule) // next;
       my $left = $rule->{ends} - now();
       print join(' ', $rule->{id}, $left > 0 ? $left : 0, $hits, $rule->{rule}), "\n";

@@ -9,11 +9,14 @@ import {
   type ActiveRule,
   type LabNetwork,
   type NetworkRule,
+  type PreparedRules,
 } from '../../../machines/fabric/network.ts';
 import { shellQuote } from '../../../util/programs/shell-quote.ts';
 import { validJson, schemaProblems } from '../../../util/input/strict-schema.ts';
+import { awaitAll } from '../../../util/concurrent.ts';
 import type { Node } from '../../../machines/topology.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
+import { openRuleSwitch, type RuleSwitch } from './switch-on.ts';
 
 /**
  * Time limit for adding or removing a rule. Emulated guests are slow, and a removal waits up to 5 s for
@@ -63,7 +66,7 @@ export async function keepRulesOverReboots(machine: Machine, signal: AbortSignal
 export function guestRules(
   guests: Guests,
   closed?: AbortSignal,
-): Pick<LabNetwork, 'rules' | 'addRule' | 'removeRule'> {
+): Pick<LabNetwork, 'rules' | 'addRule' | 'prepareRules' | 'removeRule'> {
   const { topology, machine } = guests;
   const runOnNode = async (node: string, args: readonly string[], timeoutMs: number): Promise<ExecResult> => {
     const command = `exec perl - ${args.map(shellQuote).join(' ')}`;
@@ -106,29 +109,59 @@ export function guestRules(
     return answers.some((answer) => answer.trim() === 'removed');
   };
 
+  const addRule = async (given: NetworkRule, options: readonly string[]): Promise<string> => {
+    const { rule, sender, receivers } = validateRule(guests, given);
+    const id = `r${randomBytes(6).toString('hex')}`;
+    nodesByRule.set(id, receivers);
+    const answers = await Promise.allSettled(
+      receivers.map((node) => {
+        const args = ['add', ...ruleArguments(guests, id, rule, sender, node), ...options];
+        return runOnNode(node.name, args, changeTimeoutMs);
+      }),
+    );
+    const failures = failuresOf(answers);
+    if (failures.length === 0) return id;
+    await removeRule(id).catch(() => undefined);
+    const refused = failures.find((error) => error instanceof HostError);
+    if (refused !== undefined) throw refused;
+    throw new InfrastructureError(
+      `cannot apply the network rule: ${failures.map(messageOf).join('; ')}`,
+      'if some nodes are down, apply the rule to a single receiver',
+      failures[0],
+    );
+  };
+  const prepareRules = async (rules: readonly NetworkRule[]): Promise<PreparedRules> => {
+    const ids: string[] = [];
+    const switches = new Map<string, RuleSwitch>();
+    const openSwitch = async (node: Node): Promise<void> => {
+      const own = ids.filter((id) => nodesByRule.get(id)?.includes(node));
+      if (own.length > 0)
+        switches.set(node.name, await openRuleSwitch(machine(node.name), program(), own, changeTimeoutMs));
+    };
+    try {
+      await awaitAll(rules.map(async (rule) => ids.push(await addRule(rule, ['dormant=1']))));
+      await awaitAll(topology.nodes.map(openSwitch));
+    } catch (error) {
+      for (const each of switches.values()) each.close();
+      await Promise.allSettled(ids.map(removeRule));
+      throw error;
+    }
+    const switchOn = async (): Promise<void> => {
+      const switching = [...switches].map(([node, each]) =>
+        each.switchOn().catch((error: unknown) => {
+          throw explainFailure(node, error);
+        }),
+      );
+      await awaitAll(switching);
+    };
+    return { ids, switchOn };
+  };
+
   return {
     removeRule,
     rules: async () => merge((await runOnNodes(topology.nodes, ['list'], shortTimeoutMs)).flatMap(parseList)),
-    addRule: async (given) => {
-      const { rule, sender, receivers } = validateRule(guests, given);
-      const id = `r${randomBytes(6).toString('hex')}`;
-      nodesByRule.set(id, receivers);
-      const answers = await Promise.allSettled(
-        receivers.map((node) =>
-          runOnNode(node.name, ['add', ...ruleArguments(guests, id, rule, sender, node)], changeTimeoutMs),
-        ),
-      );
-      const failures = failuresOf(answers);
-      if (failures.length === 0) return id;
-      await removeRule(id).catch(() => undefined);
-      const refused = failures.find((error) => error instanceof HostError);
-      if (refused !== undefined) throw refused;
-      throw new InfrastructureError(
-        `cannot apply the network rule: ${failures.map(messageOf).join('; ')}`,
-        'if some nodes are down, apply the rule to a single receiver',
-        failures[0],
-      );
-    },
+    addRule: (rule) => addRule(rule, []),
+    prepareRules,
   };
 }
 
@@ -201,7 +234,6 @@ function ruleArguments(
   const args = {
     id,
     ttl: Math.ceil(ttlMs),
-    until: Date.now() + Math.ceil(ttlMs),
     kind: effect.kind,
     a,
     b,

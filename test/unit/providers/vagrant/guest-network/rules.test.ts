@@ -50,13 +50,10 @@ function hintOf(error: Error): string | undefined {
 describe('rules in the guests', () => {
   it('are put in force by the receiver, which is told the sender’s address', async () => {
     const { fake, rules } = rulesOver();
-    const startMs = Date.now();
     const id = await rules.addRule(dropped);
     const [command, ...others] = asked(fake, 'sv01');
     expect(others).to.deep.equal([]);
-    const { until, ...words } = fields(command);
-    expect(Number(until) - 5001).to.be.within(startMs, Date.now());
-    expect(words).to.deep.equal({
+    expect(fields(command)).to.deep.equal({
       id,
       ttl: '5001',
       kind: 'drop',
@@ -69,6 +66,35 @@ describe('rules in the guests', () => {
     });
     for (const node of ['sv02', 'nfs01', 'nfs02']) expect(asked(fake, node)).to.deep.equal([]);
     expect(fake.machine('sv01').executed[0]?.input).to.include('/run/lab/network-rules');
+  });
+
+  it('are prepared as dormant, and switched on by one waiting process in each receiver', async () => {
+    const { fake, rules } = rulesOver();
+    const receiver = fake.machine('sv01');
+    const preparing = rules.prepareRules?.([dropped, { ...dropped, from: 'nfs02' }]);
+    await eventually('the process', () => receiver.streams.length === 1);
+    receiver.say('wake', 'ready');
+    const prepared = await preparing;
+    expect(asked(fake, 'sv01').map((command) => fields(command)['dormant'])).to.eql(['1', '1']);
+    expect(receiver.streams[0]?.command).to.include(`wake ${prepared?.ids.join(' ') ?? ''}`);
+    expect(receiver.written).to.eql([]);
+
+    const switching = prepared?.switchOn();
+    expect(receiver.written).to.eql(['now\n']);
+    receiver.say('wake', 'on');
+    await switching;
+    expect([asked(fake, 'sv01').length, receiver.streams[0]?.stopped]).to.eql([2, true]);
+  });
+
+  it('are removed if they cannot be prepared', async () => {
+    const { fake, rules } = rulesOver();
+    const { streams } = fake.machine('sv01');
+    const failing = failureOf(Promise.resolve(rules.prepareRules?.([dropped])));
+    await eventually('the process', () => streams.length === 1);
+    streams[0]?.end(3);
+    await failing;
+    const [added, removed] = asked(fake, 'sv01');
+    expect(removed).to.equal(`remove ${fields(added)['id'] ?? ''}`);
   });
 
   it('are put in force on every node but the sender when no receiver is named', async () => {
