@@ -9,12 +9,14 @@ import { standaloneCluster, type Cluster } from './standalone-cluster.ts';
 
 type Commands = ReturnType<typeof commandsIn>;
 
+/** It changes if the clock is set. */
+const bootTime = 'grep btime /proc/stat';
 const short = ['--set', 'watch.seconds=5', '--set', 'wait.seconds=20'];
 
 describe("a user's Vagrant project with a lone proxy", () => {
   let user: Commands;
   let folder: string;
-  let before: { files: string[]; snapshots: string };
+  let before: { files: string[]; snapshots: string; bootTime: string };
   const snapshots = () => user.vagrant(['snapshot', 'list']);
   const on = async (node: string, command: string) => (await user.lab('ssh', node, '--', command)).stdout;
   /** Vagrant's networks know no way to this address of the host but the default route. */
@@ -55,7 +57,7 @@ describe("a user's Vagrant project with a lone proxy", () => {
     await writeFile(join(folder, 'lab.yaml'), 'targets: http://192.168.58.10/\n');
     await on('web1', 'echo mine >/root/work');
     await user.vagrant(['snapshot', 'save', 'mine']);
-    before = { files: user.files(), snapshots: await snapshots() };
+    before = { files: user.files(), snapshots: await snapshots(), bootTime: await on('web1', bootTime) };
     const { exitCode, stderr } = await user.lab('scenario', 'split-brain');
     expect([exitCode, stderr.includes('web2 lacks perl and nft')], stderr).to.eql([69, true]);
   });
@@ -72,9 +74,8 @@ describe("a user's Vagrant project with a lone proxy", () => {
   it('puts the machines back after Ctrl-C', async () => {
     expect((await interruptedBy('SIGINT')).exitCode).to.equal(130);
     expect(await on('web1', `cat /root/work; ${wayOut}`)).to.equal('mine\nopen');
-    const behindSeconds = Date.now() / 1000 - Number(await on('web1', 'date +%s'));
-    expect(Math.abs(behindSeconds)).to.be.below(10);
-    expect({ files: user.files(), snapshots: await snapshots() }).to.eql(before);
+    const now = { files: user.files(), snapshots: await snapshots(), bootTime: await on('web1', bootTime) };
+    expect(now).to.eql(before);
   });
 
   it('keeps the way out closed from lab inject to lab heal', async () => {
@@ -116,6 +117,25 @@ describe('[long] the example with Patroni', () => {
     user = commandsIn(project);
   });
   after(() => user.vagrant(['destroy', '--force']));
+
+  it('recovers from minority-cut in a run', async () => {
+    const [record] = await user.scenario('minority-cut', '--stack', './Vagrantfile');
+    expect(record?.final?.health.map(({ ok }) => ok)).to.eql([true, true, true]);
+  });
+
+  it('recovers from a partition after lab has ended', async () => {
+    const answers = async (node: string, role: string) =>
+      (await user.lab('ssh', node, '--', `curl -fs 127.0.0.1:8008/${role}`)).exitCode === 0;
+    const until = (what: string, holds: () => Promise<boolean>) =>
+      waitFor(what, async () => ({ done: await holds(), value: true, state: '' }), { timeoutMs: 600_000 });
+    const servers = ['db1', 'db2', 'db3'];
+    const arePrimary = () => Promise.all(servers.map((node) => answers(node, 'primary')));
+    const primary = servers[(await arePrimary()).indexOf(true)] ?? '';
+    expect((await user.lab('inject', 'partition', primary)).exitCode).to.equal(0);
+    await until('a takeover', async () => (await arePrimary()).some((is, n) => is && servers[n] !== primary));
+    expect((await user.lab('heal')).exitCode).to.equal(0);
+    await until('a healthy cluster', async () => (await user.lab('status', '--health')).exitCode === 0);
+  });
 
   it('loses exactly the planted commits', async () => {
     expect(await planted()).to.eql(['fail', 25]);

@@ -9,6 +9,7 @@ import type { VagrantProject } from '../../stack/vagrant-project.ts';
 import { awaitAll } from '../../util/concurrent.ts';
 import { InterruptedError, ignoring } from '../../util/errors.ts';
 import { readOrEmpty } from '../../util/files/files.ts';
+import { keepLagsOverReboots, releaseLags } from './clocks.ts';
 import { stateFolderOf, ensurePrograms, type KnownMachines } from './known-machines.ts';
 import { openProjectLab, type ProjectLab } from './project-lab.ts';
 import { closeWayOut, ensureWayOutCloses, openWayOut } from './way-out.ts';
@@ -30,7 +31,10 @@ export async function injectOnProject(
   await using lab = openProjectLab(project, known);
   const isFirst = !hasInjectedFaults(project);
   await appendFile(injectedFile(project), `${fault.name} ${node}\n`);
-  if (isFirst) await closeWayOut(lab, project, known.machines, options.signal);
+  if (isFirst) {
+    await closeWayOut(lab, project, known.machines, options.signal);
+    await keepLagsOverReboots(lab, options.signal);
+  }
   // Ctrl-C heals the fault.
   const proof = await injectManually(lab, fault, node, options).catch(ignoring(InterruptedError));
   if (isFirst && (proof === null || options.holdMs !== undefined)) await endFaults(project, lab);
@@ -73,5 +77,6 @@ function answers(lab: ProjectLab, node: string, signal: AbortSignal): Promise<bo
 
 async function endFaults(project: VagrantProject, lab: ProjectLab): Promise<void> {
   await openWayOut(lab);
+  await releaseLags(lab);
   await rm(injectedFile(project), { force: true });
 }

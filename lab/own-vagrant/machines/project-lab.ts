@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Platform } from '../../machines/platforms/platform.ts';
 import { nodeNamed } from '../../machines/topology.ts';
-import { setClockCommand, untilTakesCommands } from '../../machines/wake.ts';
+import { untilTakesCommands } from '../../machines/wake.ts';
 import type { Lab } from '../../provider.ts';
 import { guestRules } from '../../providers/vagrant/guest-network/rules.ts';
 import { hasPower, type Hypervisor, type MachineId } from '../../providers/vagrant/hypervisor.ts';
@@ -118,9 +118,8 @@ export function openProjectLab(project: VagrantProject, known: KnownMachines): P
 
 const answersWithinMs = 120_000;
 
-/** A snapshot stops a guest's clock. All clocks are set at once, so that they stay in step. */
-export async function setClocks({ machines }: Lab, signal?: AbortSignal): Promise<void> {
+/** Waits until the machines run commands again, after a snapshot or a restore. */
+export async function untilAllAnswer({ machines }: Lab, signal?: AbortSignal): Promise<void> {
   const limits = { timeoutMs: answersWithinMs, everyMs: 200, signal };
   await awaitAll(machines.map((machine) => untilTakesCommands(machine, machine.name, limits)));
-  await awaitAll(machines.map((machine) => machine.exec(setClockCommand(), { signal })));
 }

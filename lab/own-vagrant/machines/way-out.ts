@@ -6,25 +6,15 @@ import type { VagrantProject } from '../../stack/vagrant-project.ts';
 import { awaitAll } from '../../util/concurrent.ts';
 import { UsageError } from '../../util/errors.ts';
 import { guestProgram } from '../../util/programs/guest-program.ts';
-import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { bootScript } from './boot-script.ts';
 import type { KnownMachine } from './known-machines.ts';
 
-const script = '/etc/lab-way-out.sh';
-const units = '/etc/systemd/system';
-const unit = 'lab-way-out.service';
-const link = `${units}/sysinit.target.wants/${unit}`;
-
-/** The unit closes the way out again at each boot, before the machine has a network. */
-const unitLines = [
-  ...['[Unit]', 'DefaultDependencies=no', 'Wants=network-pre.target'],
-  'Before=network-pre.target sysinit.target',
-  ...['[Service]', 'Type=oneshot', `ExecStart=/bin/sh ${script} add`],
-];
+const script = bootScript('lab-way-out', 'add');
 
 const isClosed = `ip -4 rule | grep -q '^18:.*unreachable' &&
   { [ ! -e /proc/net/if_inet6 ] || ip -6 rule | grep -q '^18:.*unreachable'; }`;
 
-const open = `if [ -e ${script} ]; then sh ${script} del; fi; rm -f ${script} ${units}/${unit} ${link}`;
+const open = `if [ -e ${script.path} ]; then sh ${script.path} del; fi; ${script.remove}`;
 
 function refusal(machine: string, reason: string): UsageError {
   return new UsageError(
@@ -56,12 +46,8 @@ export async function closeWayOut(
   const input = guestProgram(new URL('way-out.sh', import.meta.url), { attached, allowed: allow.join(' ') });
   const close = `set -e
     ${open}
-    cat >${script}
-    printf '%s\\n' ${unitLines.map(shellQuote).join(' ')} >${units}/${unit}
-    mkdir -p ${units}/sysinit.target.wants
-    ln -s ../${unit} ${link}
-    sync ${script} ${units}/${unit} ${units}/sysinit.target.wants ${units} /etc
-    sh ${script} add`;
+    ${script.install}
+    sh ${script.path} add`;
   await awaitAll(
     lab.machines.map(async (machine) => {
       await machine.exec(close, { input, signal });
@@ -72,7 +58,7 @@ export async function closeWayOut(
 
 /** Does nothing if lab has not closed the way out. @throws UsageError if it is open all the same */
 export async function ensureStillClosed(machine: Machine, signal?: AbortSignal): Promise<void> {
-  const command = `[ ! -e ${script} ] || { ${isClosed}; }`;
+  const command = `[ ! -e ${script.path} ] || { ${isClosed}; }`;
   const { status } = await machine.exec(command, { signal, allowFailure: true });
   if (status !== 0)
     throw refusal(machine.name, 'its kernel or its network service does not keep routing rules');

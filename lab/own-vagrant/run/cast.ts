@@ -73,11 +73,13 @@ export type CutOffWriter = { client: Client } | { notChecked: Measurement['notCh
 /**
  * A split brain shows as lost writes only if both sides have a writer. So one of two clients joins the server
  * that is cut off. A single client gets a second writer, on that server itself.
+ * @param ensureInside throws if a target is outside the project; a name or a path may mean something else there
  */
 export async function cutOffWriterOf(
   { server, takesClient }: ProjectPartition,
   clients: readonly Client[],
   visits: Visits,
+  ensureInside: (target: Target) => Promise<unknown>,
 ): Promise<CutOffWriter> {
   const what = `whether ${server} accepts writes while it is cut off`;
   const [first, ...others] = clients.filter(({ target }) => isDataTarget(target));
@@ -92,15 +94,14 @@ export async function cutOffWriterOf(
   const user = destination.slice(0, destination.lastIndexOf('@') + 1);
   const name = `on-${server.toLowerCase().replaceAll(/[^a-z0-9]/g, '-')}`.slice(0, 28);
   const text = `${server}:${first.target.text.replace(/^[^/]*?:(?!\/\/)/, '')}`;
+  const target = { ...first.target, text, client: name, destination: user + server };
   try {
-    const client = await visits.prepare(
-      { ...first.target, text, client: name, destination: user + server },
-      0,
-    );
+    await ensureInside(target);
+    const client = await visits.prepare(target, 0);
     if (client.folder?.mount.type === first.folder?.mount.type) return { client };
     return { notChecked: { what, why: `it does not mount the target; name a second client` } };
   } catch (error) {
-    if (!(error instanceof HostError)) throw error;
+    if (!(error instanceof HostError || error instanceof UsageError)) throw error;
     return { notChecked: { what, why: error.message.split('; ')[0] ?? '' } };
   }
 }

@@ -1,32 +1,54 @@
 // What a reader must know about a run on a Vagrant project, besides its figures.
 import type { Measurement } from '../../results/measurement.ts';
-import type { FaultResult } from '../../results/record.ts';
+import type { FaultResult, RunRecord } from '../../results/record.ts';
 import type { VagrantProject } from '../../stack/vagrant-project.ts';
 import { listed } from '../../util/text/counted.ts';
 import { sharedMountsOf } from '../machines/boots.ts';
+import { clockJumps, type Lags } from '../machines/clocks.ts';
 import type { KnownMachines } from '../machines/known-machines.ts';
-import type { Played } from './project-stage.ts';
-
-const steppedClocks =
-  "lab sets the guests' clocks forward after each snapshot and restore, and that alone can keep some software from recovering, " +
-  "such as Patroni 3.0. To rule it out, run 'vagrant reload', and cause the fault with 'lab inject' (untried).";
 
 export function projectCautions(
   project: VagrantProject,
   { machines, provider }: KnownMachines,
-  { faults, health }: Pick<Played, 'faults' | 'health'>,
+  faults: readonly FaultResult[],
 ): string[] {
   const losesPower = ({ node, effects }: FaultResult): boolean =>
     ['off', 'reset', 'halted'].includes(effects?.power ?? '') &&
     machines.some(({ name, hasWriteCache }) => name === node && hasWriteCache);
   const shared = new Set(machines.flatMap(sharedMountsOf).map(({ point }) => point));
   return [
-    health.some(({ ok }) => !ok) && steppedClocks,
     faults.some(losesPower) &&
       `${provider} keeps every write that has reached a virtual disk. A real disk may lose those that were not flushed.`,
     wayOutCaution(project),
     shared.size > 0 && `The snapshot does not undo what the machines write to ${listed([...shared])}.`,
   ].filter((each) => each !== false);
+}
+
+/**
+ * A clock that was behind after the restore may have been set in spite of lab. A failure may then be due to the
+ * restore, so it is no verdict on the cluster.
+ */
+export function withClockJumps(
+  facts: RunRecord,
+  before: Lags,
+  after: Lags,
+  fails: (facts: RunRecord) => boolean,
+): RunRecord {
+  const { faults, measurement, broken } = facts;
+  const changesClock = ({ name, effects }: FaultResult): boolean =>
+    name === 'clock-jump' || effects?.power === 'frozen';
+  const changed = faults.filter(changesClock).map(({ node }) => node);
+  const jumps = clockJumps(before, new Map([...after].filter(([node]) => !changed.includes(node))));
+  if (jumps.length === 0) return facts;
+  const reason = `${listed(jumps)}, which may be due to lab's snapshot`;
+  return {
+    ...facts,
+    broken: broken ?? (fails(facts) ? reason : null),
+    measurement: measurement && {
+      ...measurement,
+      cautions: [...measurement.cautions, `During the run, ${reason}. Disable what sets the time there.`],
+    },
+  };
 }
 
 function wayOutCaution({ allow = [] }: VagrantProject): string | false {

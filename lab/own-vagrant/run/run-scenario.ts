@@ -30,10 +30,12 @@ import type { VagrantProject } from '../../stack/vagrant-project.ts';
 import { awaitAll } from '../../util/concurrent.ts';
 import { ClientsBlockedError, NotRecoveredError, ignoring } from '../../util/errors.ts';
 import { pause } from '../../util/time/wait.ts';
+import { lagsOf } from '../machines/clocks.ts';
 import type { KnownMachines } from '../machines/known-machines.ts';
 import { activeServer } from '../targets/active-server.ts';
+import { checkedTarget } from '../targets/inside-project.ts';
 import { clientsBeside, cutOffWriterOf, openVisits, type Visits } from './cast.ts';
-import { notCheckedOnProject, projectCautions } from './cautions.ts';
+import { notCheckedOnProject, projectCautions, withClockJumps } from './cautions.ts';
 import { openProjectStage, type OpenStage, type Played } from './project-stage.ts';
 import type { Drill } from './drill.ts';
 import { scenarioFiles } from '../../scenario.ts';
@@ -76,6 +78,7 @@ export async function runScenario(
   if (cast.on !== drill.on)
     progress.note('lab cannot tell which server is active, so it breaks each in turn');
 
+  const lagsBefore = await lagsOf(lab, signal);
   await using observing = new AsyncDisposableStack();
   const running = await startObserving(restored, drill, cast, observing, options);
   const { journal, servers } = running;
@@ -118,15 +121,21 @@ export async function runScenario(
     leftovers: [],
   };
   const { facts: measured, files } = recordOfMeasurement(seen);
-  const facts: RunRecord = {
+  const observed: RunRecord = {
     ...withScenario(measured, restored, drill, cast, played),
     blow,
     broken: abort?.reason ?? measured.broken,
     host: readHostFacts(),
     load: { watchdogs: [], late: [], ...(await load.stop()) },
   };
+  const judged = (each: RunRecord): RunRecord =>
+    judgeRun(each, measurementChecks(each), droppedEventResults(journal));
+  const isIntact = ({ name }: { name: string }): boolean =>
+    played.faults.every(({ node, healedMs }) => node !== name || healedMs !== null);
+  const lagsAfter = await lagsOf({ machines: signal.aborted ? [] : lab.machines.filter(isIntact) });
+  const facts = withClockJumps(observed, lagsBefore, lagsAfter, (each) => judged(each).verdict === 'fail');
   const directory = await saveFacts(facts, files, options);
-  const record = judgeRun(facts, measurementChecks(facts), droppedEventResults(journal));
+  const record = judged(facts);
   await saveVerdict({ record, directory }, abort?.fatal, options);
   return { record, directory };
 }
@@ -152,7 +161,9 @@ async function castOf(
   };
   const partition = steps.partition?.(victim, servers);
   if (partition === undefined) return cast;
-  const writer = await cutOffWriterOf(partition, clients, visits);
+  const writer = await cutOffWriterOf(partition, clients, visits, (target) =>
+    checkedTarget(target, lab, known.machines, signal),
+  );
   if ('notChecked' in writer) return { ...cast, notChecked: [writer.notChecked] };
   return { ...cast, clients: [...new Set([...clients, writer.client])], cutOff: writer.client };
 }
@@ -256,11 +267,7 @@ function withScenario(
     final: health.length === 0 ? null : { active: [], expectedActive: '', health, replicas: null },
     measurement: measurement && {
       ...measurement,
-      cautions: [
-        ...measurement.cautions,
-        ...cautions,
-        ...projectCautions(project, known, { faults, health }),
-      ],
+      cautions: [...measurement.cautions, ...cautions, ...projectCautions(project, known, faults)],
       notChecked: [...cast.notChecked, ...notChecked, ...measurement.notChecked],
     },
   };

@@ -13,9 +13,10 @@ import type { VagrantProject } from '../../stack/vagrant-project.ts';
 import { awaitAll } from '../../util/concurrent.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
+import { keepLagsOverReboots, stopTimeServices } from '../machines/clocks.ts';
 import { sshConfigOf, type KnownMachines } from '../machines/known-machines.ts';
 import { startMachines, takeProject, type ProjectCommand } from '../machines/life-cycle.ts';
-import { openProjectLab, setClocks, type ProjectLab } from '../machines/project-lab.ts';
+import { openProjectLab, untilAllAnswer, type ProjectLab } from '../machines/project-lab.ts';
 import { putBack, restoreMachines, snapshotName } from '../machines/snapshots.ts';
 import { closeWayOut, ensureWayOutCloses } from '../machines/way-out.ts';
 import { untilHealthy } from '../targets/healthy.ts';
@@ -69,7 +70,7 @@ export async function openSession(
 
   /** Calls `work` with the machines as the snapshot has them. The first call takes it. */
   async function fromSnapshot<T>(
-    { settings, maxStallSeconds }: LabSpec,
+    { settings, stack, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
     { progress, signal }: Pick<ProjectCommand, 'progress' | 'signal'>,
     work: (restored: RestoredProject) => Promise<T>,
   ): Promise<T> {
@@ -77,13 +78,16 @@ export async function openSession(
     const isFirst = snapshotted === undefined;
     if (isFirst)
       await progress.step('take a snapshot of all machines', async () => {
+        const stopped = await stopTimeServices(lab, signal);
+        if (stopped !== undefined) command.warn(stopped);
         snapshotted = lab;
         await lab.snapshot(snapshotName, progress, signal);
-        await setClocks(lab, signal);
       });
-    else await progress.step('restore the snapshot', () => restoreMachines(project, lab));
+    else await progress.step('restore the snapshot', () => restoreMachines(lab));
+    await untilAllAnswer(lab, signal);
     await closeWayOut(lab, project, known.machines, signal);
-    // The pause and the jump of the clocks may have upset the cluster.
+    await keepLagsOverReboots(lab, signal);
+    // The pause may have upset the cluster.
     await ensureHealthy(project, lab, waitMs, { progress, signal });
     const request = measureRequestOf(project, known, targets, { settings, maxStallSeconds });
     return await work({
@@ -116,8 +120,11 @@ export async function openSession(
     close: async (closing) => {
       await using _held = held;
       const machines = snapshotted;
-      if (machines !== undefined)
-        await closing.step('put the machines back as they were', () => putBack(project, machines));
+      if (machines === undefined) return;
+      const notice = await closing.step('put the machines back as they were', () =>
+        putBack(project, machines),
+      );
+      if (notice !== undefined) command.warn(notice);
     },
   };
 }

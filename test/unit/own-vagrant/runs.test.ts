@@ -7,8 +7,7 @@ import { terminalText } from '../../../reports/document/terminal.ts';
 import { eachServerSection } from '../../../reports/runs/each-server.ts';
 import { parseRecord } from '../../fixtures/kept-records.ts';
 import { storiesOf } from '../../../reports/run/story.ts';
-import { projectCautions, notCheckedOnProject } from '../../../lab/own-vagrant/run/cautions.ts';
-import type { KnownMachines } from '../../../lab/own-vagrant/machines/known-machines.ts';
+import { notCheckedOnProject, withClockJumps } from '../../../lab/own-vagrant/run/cautions.ts';
 
 /** A real run on a Vagrant project. */
 function runOf(name: string): RunRecord {
@@ -39,15 +38,17 @@ describe('runs on a Vagrant project', () => {
     expect(JSON.stringify(storiesOf(record))).to.include('became inactive');
   });
 
-  it("name lab's change of the clocks as a doubt if the cluster stays unhealthy", () => {
-    const known = { machines: [], provider: 'libvirt' } as unknown as KnownMachines;
-    const cautionsIf = (ok: boolean) =>
-      projectCautions({ file: 'Vagrantfile', targets: [] }, known, {
-        faults: [],
-        health: [{ what: '', ok, found: '' }],
-      }).join();
-    expect(cautionsIf(false)).to.include('clocks');
-    expect(cautionsIf(true)).to.not.include('clocks');
+  it('do not fail if a clock has jumped, unless a fault has moved it', () => {
+    const before = new Map([['proxy', 600]]);
+    const verdictOf = (record: RunRecord, lagSeconds: number) => {
+      const fails = (facts: RunRecord) => facts.verdict === 'fail';
+      return judgedAgain(withClockJumps(record, before, new Map([['proxy', lagSeconds]]), fails)).verdict;
+    };
+    const failed = runOf('halt-proxy');
+    const frozen = failed.faults.map((fault) => ({ ...fault, effects: { power: 'frozen' as const } }));
+    expect([601, 0, 1200].map((lag) => verdictOf(failed, lag))).to.eql(['fail', 'unknown', 'unknown']);
+    expect(verdictOf({ ...failed, faults: frozen }, 660)).to.equal('fail');
+    expect(verdictOf(runOf('halt-web1'), 0)).to.equal('pass');
   });
 
   it('say that they have not seen all files of a volume that may spread them', () => {
