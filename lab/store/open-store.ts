@@ -54,7 +54,9 @@ export function openStore(folder: string): Store {
     prune: (retention, { remove }) =>
       explainSystemError(
         failure,
-        withIndexLock(folder, 'removing runs', () => pruneRuns(folder, retention, remove)),
+        remove
+          ? withIndexLock(folder, 'removing runs', () => pruneRuns(folder, retention, true))
+          : pruneRuns(folder, retention, false),
       ),
   };
 }

@@ -16,7 +16,7 @@ const capturingPrefix = '.capturing-';
 const leftoverMs = 86_400_000;
 
 /**
- * Deletes runs. Requires the lock of the index. Each folder is renamed first, so that an interruption leaves
+ * Deletes runs, which requires the lock of the index, or only lists them. Each folder is renamed first, so that an interruption leaves
  * no partial run.
  */
 export async function pruneRuns(folder: string, retention: Retention, remove: boolean): Promise<Pruning> {

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HostError } from '../../../lab/util/errors.ts';
 import type { Store } from '../../../lab/results/store.ts';
-import { openStore } from '../../../lab/store/open-store.ts';
+import { openStore, withIndexLock } from '../../../lab/store/open-store.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { keepAsBefore, smallRecord } from '../../fixtures/runs.ts';
 
@@ -43,6 +43,11 @@ describe('pruning a results folder', () => {
     expect(pruning.remove[0]?.bytes).to.be.greaterThan(1000);
     expect(readdirSync(folder)).to.deep.equal(before);
     expect(await ids()).to.deep.equal(['a', 'b', 'c', 'd']);
+  });
+
+  it('lists without the lock, which a read-only folder cannot have', async () => {
+    const pruning = await withIndexLock(folder, 'test', () => keepOnly(3, false));
+    expect(pruning.remove.map(({ run }) => run)).to.deep.equal(['a']);
   });
 
   it('removes runs with all that they have, from the index too', async () => {

@@ -44,12 +44,21 @@ describe('which runs may go', () => {
   });
 
   it('is no run for a clock in the future either, which makes no other one young', () => {
-    expect(removed([100, -500, 99, 1], { olderThanDays: 90 })).to.deep.equal([100, -500, 99]);
+    expect(removed([100, -500, 99, 1], { olderThanDays: 90 })).to.deep.equal([100, 99]);
     expect(removed([-500, 1], { olderThanDays: 90 })).to.deep.equal([]);
   });
 
-  it('goes by the history and not by dates when runs are counted', () => {
-    expect(removed([1, 300, 200], { keep: 1 })).to.deep.equal([1, 300]);
+  it('are never the newest ones, even if older ones were added later', () => {
+    expect(removed([2, 1, 400, 300], { keep: 2 })).to.deep.equal([400, 300]);
+    const nightOf = new Map([
+      ['1', 'night-new'],
+      ['300', 'night-old'],
+    ]);
+    expect(removed([1, 300], { keep: 0, keepNights: 1 }, { ...nothing, nightOf })).to.deep.equal([300]);
+  });
+
+  it('are not those with an impossible date, which do not count as the newest either', () => {
+    expect(removed([2, 1, -500, 20_000], { keep: 1 })).to.deep.equal([2]);
   });
 
   it('are not the accepted ones, nor those of the newest nights, which are told', () => {
