@@ -1,8 +1,15 @@
 // The lines of the user's files that a record keeps, so that reports can cite them.
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
-import { statementsOf, wordPattern, type Option, type Source } from '../../lab/own-cluster/source.ts';
+import {
+  statementsOf,
+  wordPattern,
+  type Line,
+  type Option,
+  type Source,
+} from '../../lab/own-cluster/source.ts';
 import type { SettingLine, Statement } from '../../lab/results/cluster/twin-facts.ts';
 import { memoised } from '../../lab/util/memoised.ts';
+import { withoutFreeText } from '../../lab/own-cluster/patch/comments.ts';
 import { tunablesOf } from '../../lab/own-cluster/patch/edits/tunables.ts';
 
 /** Returns the last line in the user's files that sets each setting. */
@@ -15,7 +22,7 @@ export function settingLines(configuration: Configuration): Record<string, Setti
         const line = (byFile.get(option.at.file) ?? [])
           .map((source) => textLinesOf(source)[option.at.line - 1])
           .find(Boolean);
-        const parts = splitLine(line?.trim() ?? '', option);
+        const parts = splitLine(withoutFreeText(line?.trim() ?? ''), option);
         return parts === undefined ? [] : [[setting.name, { ...option.at, ...parts }] as const];
       }),
     ),
@@ -42,11 +49,18 @@ const citable = [
   /drbdadm|fence-peer|pri-|time|delay|sleep|^\/\S* +\S*\(/i, // DRBD, timers and exports
 ];
 
+/** A script has only the comments that `statementsOf` removes. */
+function statementsWithoutFreeText(source: Source): Line[] {
+  const statements = statementsOf(source);
+  if (source.kind === 'verbatim') return statements;
+  return statements.map(({ text, at }) => ({ text: withoutFreeText(text), at }));
+}
+
 /** Returns the lines that a report may cite as the reason for what a cluster did. */
 export function citableLines(configurations: readonly Configuration[]): Statement[] {
   return [...new Set(configurations.flatMap(({ sources }) => sources))]
     .filter(({ kind }) => kind !== 'hosts')
-    .flatMap((source) => statementsOf(source))
+    .flatMap(statementsWithoutFreeText)
     .filter(({ text }) => citable.some((pattern) => pattern.test(text)))
     .slice(0, 500)
     .map(({ text, at }) => ({ ...at, text: text.replace(/\s+/g, ' ').slice(0, 300) }));

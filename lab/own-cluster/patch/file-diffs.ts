@@ -4,7 +4,7 @@ import { archiveName } from '../input/entries.ts';
 import { maskFor } from '../input/file-secrets.ts';
 import { decodeText } from '../../util/input/decode-text.ts';
 import { secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
-import { commentedLines } from './comments.ts';
+import { freeTextLines } from './comments.ts';
 import { draftOf, textOf, wholeLines, type Draft } from './edits/draft.ts';
 import { CannotEdit } from '../formats/edit.ts';
 import { unifiedDiff } from './unified-diff.ts';
@@ -41,21 +41,23 @@ export function differFor(files: UserFiles, { configurations }: OwnCluster): Dif
       throw new CannotEdit(`${file} is in an archive, which a patch cannot change.`);
     const original = draftOf(file, bytesOf(file));
     const secret = new Set([...secretLines(file, original), ...secretLines(file, edited)]);
-    const comments = commentedLines(wholeLines(original));
+    const freeText = freeTextLines(wholeLines(original));
     const diffWithout = (isHidden: (line: string) => boolean) =>
-      unifiedDiff(file, wholeLines(original), wholeLines(edited), isHidden, (line) => comments.all.has(line));
+      unifiedDiff(file, wholeLines(original), wholeLines(edited), isHidden, (line) =>
+        freeText.avoided.has(line),
+      );
     // The patch is UTF-8.
     const isInOtherEncoding = (line: string): boolean =>
       original.encoding !== 'utf8' && /[\x80-\xff]/.test(line);
     const diff = diffWithout(
-      (line) => secret.has(line) || comments.suspect.has(line) || isInOtherEncoding(line),
+      (line) => secret.has(line) || freeText.hidden.has(line) || isInOtherEncoding(line),
     );
     if (diff !== undefined) return diff;
     const reasons = {
       'is not encoded as UTF-8': isInOtherEncoding,
       'holds a secret': (line: string) => secret.has(line),
     };
-    const [what = 'has a comment that may hold a password'] =
+    const [what = 'has a comment or description, which may hold a password'] =
       Object.entries(reasons).find(([, isHidden]) => diffWithout(isHidden) === undefined) ?? [];
     throw new CannotEdit(`The patch would have to show a line of ${file} that ${what}.`);
   };

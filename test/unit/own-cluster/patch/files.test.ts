@@ -3,6 +3,8 @@ import { statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { applyPatch, parsePatch } from 'diff';
+import { withoutFreeText } from '../../../../lab/own-cluster/patch/comments.ts';
+import { citableLines, settingLines } from '../../../../provisioners/twin/cited-lines.ts';
 import { writePatch } from '../../../../lab/own-cluster/patch/write-patch.ts';
 import { edited, filesOf, folderWith } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
@@ -104,14 +106,10 @@ describe("a patch and the user's files", function () {
   });
 
   it('shows no comment that it can do without, and still applies', async () => {
-    const files = around(
-      '# the iLO opens with sesame',
-      '',
-      '# Set by Ann on 2031-04-05, from 30s.\n# or barley',
-    );
+    const files = around('# the iLO opens with sesame', '', '# was 30s\n# or barley');
     const patch = await patched(tools, files, setting('deadtime=6'));
     expect(patch.diff)
-      .to.contain('+deadtime 6\n # Set by Ann')
+      .to.contain('+deadtime 6\n # was 30s')
       .and.not.match(/sesame|barley/);
     const cwd = folderWith(files);
     execFileSync('git', ['apply'], { cwd, input: patch.diff });
@@ -122,16 +120,29 @@ describe("a patch and the user's files", function () {
     [' # the password of the iLO is sesame', ''],
     ['', '# iLO: pw sesame'],
     ['', '# use admin / sesame'],
-    ['', '# the iLO opens with sesame77'],
+    ['', '# the iLO opens with sesame'],
   ] as const)
     it(`leaves a change to the commands if it needs the line with${rest} ${after}`, async () => {
       const patch = await patched(tools, around('', rest, after), setting('deadtime=6'));
       expect(patch.unpatched.map(({ why }) => why)).to.deep.equal([
-        'The patch would have to show a line of ha.cf that has a comment that may hold a password.',
+        'The patch would have to show a line of ha.cf that has a comment or description, which may hold a password.',
       ]);
       expect(patch.set).to.include('deadtime=6');
       expect(patch.diff + JSON.stringify(await patch.plan())).not.to.include('sesame');
     });
+
+  it('keeps comments and descriptions out of the lines that the record of a twin cites', async () => {
+    const cited = async (files: Record<string, string>): Promise<string> => {
+      const { configurations } = (await patched(tools, files)).cluster;
+      return JSON.stringify([configurations.map(settingLines), citableLines(configurations)]);
+    };
+    expect(await cited(around('', ' # the iLO opens with sesame', '')))
+      .to.include('"before":"deadtime "')
+      .and.not.include('sesame');
+    expect(withoutFreeText('primitive a Dummy description="a sesame" op stop')).to.equal(
+      'primitive a Dummy … op stop',
+    );
+  });
 
   it('does not take the path of a password script for a secret', async () => {
     const patch = await patched(tools, filesOf('lost-locks'), setting('power-nfs1.pcmk_delay_base=4s'));
