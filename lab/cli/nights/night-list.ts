@@ -6,6 +6,10 @@ import { labNameOf } from '../../campaigns/nightly/lab-name.ts';
 import { nextAttempt } from '../../campaigns/nightly/outcome.ts';
 import { forecast, countSkipped } from '../../campaigns/nightly/schedule.ts';
 import { maxShards } from '../../results/nights/night.ts';
+import { commandSettings } from '../../results/command-settings.ts';
+import { spelledAsSettings } from '../../stack/application-settings.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
+import { shownCommand } from '../../util/text/shown-command.ts';
 import { counted } from '../../util/text/counted.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
@@ -13,6 +17,7 @@ import type { CliContext } from '../program.ts';
 import type { PreparedNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { NightRequest } from './night-request.ts';
 import type { NightOptions } from './night-options.ts';
+import { assignments, clientAndLoadSettings } from '../options.ts';
 import { print, printJson, printNote } from '../output.ts';
 import { group, line } from '../../../reports/document/blocks.ts';
 import { table } from '../../../reports/document/table.ts';
@@ -141,6 +146,7 @@ function shardsOf(options: NightOptions, labs: number, cells: number): number {
  * Returns the options to pass to every CI job, so that all shards plan the same night, with the same seed.
  */
 function optionsForJobs(options: NightOptions, { seed }: PreparedNight['night']): string[] {
+  ensureHarmless({ ...assignments(options.set ?? []), ...clientAndLoadSettings(options) });
   const passedOn = [
     'config',
     'stacks',
@@ -161,4 +167,19 @@ function optionsForJobs(options: NightOptions, { seed }: PreparedNight['night'])
   });
   const set = (options.set ?? []).flatMap((each) => ['--set', each]);
   return ['--seed', String(seed), ...flags, ...set];
+}
+
+/**
+ * A job list appears in the logs of the CI system, and its jobs need the whole values.
+ * @throws UsageError for a value that may hold a secret
+ */
+function ensureHarmless(typed: Readonly<Record<string, string>>): void {
+  for (const [name, value] of Object.entries(spelledAsSettings({ settings: [] }, typed))) {
+    const shown = commandSettings.includes(name) ? shownCommand([value]) : withoutSecrets(value);
+    if (shown !== value)
+      throw new UsageError(
+        `a job list would show all of ${name}, which may hold a password: ${shown}`,
+        `put ${name} under settings in nightly.yaml, which the jobs read; a command can take its password from a file`,
+      );
+  }
 }

@@ -224,6 +224,20 @@ describe('lab nightly --list', () => {
       expect(pipeline[jobs[0] ?? '']).to.have.nested.property('artifacts.paths[0]', 'elsewhere/');
     }));
 
+  it('puts no value into a job list that may hold a password', () =>
+    inFolder(async (folder) => {
+      const list = (...words: string[]) =>
+        runLab(folder, [...qemu, '--list', '--format=github', '--stacks=heartbeat-sarge', ...words]);
+      for (const words of [
+        ['--client', './write.sh sesame'],
+        ['--client', './write.sh', '--set', 'Client.Verify=./check.sh sesame'],
+      ]) {
+        const { code, stdout, stderr } = await list(...words);
+        expect([code, stdout, stderr.includes('sesame')]).to.deep.equal([64, '', false]);
+      }
+      expect((await list('--client', 'touch file')).stdout).to.include("--client 'touch file'");
+    }));
+
   it('refuses mistakes before anything starts, as in the golden file', () =>
     inFolder(async (folder) => {
       await writeFile(join(folder, 'mine.yaml'), 'scenarios: [hard-halt]\nstack: heartbeat-sarge\n');
