@@ -5,9 +5,9 @@ import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
 /**
- * A network interface is taken down inside the node, as by ifdown. Unlike with a cut cable, the interface
- * loses its addresses. Healing brings back the node's own address and its routes; restoring a service address
- * is up to the cluster.
+ * A network interface is taken down inside the node with `ip link set down`. It keeps its IPv4 addresses, so a
+ * cluster that only monitors its service address notices nothing. Healing brings back the routes, which the kernel
+ * deletes.
  */
 export function interfaceDown(nic: string, limits?: FaultTimeLimits): Fault {
   const byNode = new Map<string, Fault>();
@@ -42,9 +42,8 @@ function faultForInterface(name: string, limits: FaultTimeLimits | undefined): F
       effects: { link: 'down', blocksClients: true, silences: true },
       id,
       inject: [
-        `ip -4 -o address show dev ${device} | awk 'NR == 1 { print "address replace", $4, "broadcast + dev", $2 }' > ${restoreFile}`,
-        `ip -4 route show dev ${device} proto boot | awk -v device=${device} '{ print "route replace", $0, "dev", device }' >> ${restoreFile}`,
-        `ip link set ${device} down && ip -4 address flush dev ${device}`,
+        `ip -4 route show dev ${device} proto boot | awk -v device=${device} '{ print "route replace", $0, "dev", device }' > ${restoreFile}`,
+        `ip link set ${device} down`,
       ].join('\n'),
       heal: `[ ! -e ${restoreFile} ] || { ip link set ${device} up && ip -batch ${restoreFile} && rm -f ${restoreFile}; }`,
       proven: { until: `${name} to be down`, command, accepts: (output) => output === 'down' },

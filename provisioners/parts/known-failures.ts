@@ -62,7 +62,7 @@ export const knownFailures: Readonly<Record<string, Readonly<Record<string, Buil
     'kill-heartbeat': silentHeartbeat,
     'hang-heartbeat': silentHeartbeat,
     'stale-standby': { lostWrites: 797, checks: staleTakeover },
-    'interface-down': { lostWrites: 177, checks: nfsSplitBrain },
+    'interface-down': { lostWrites: 185, checks: nfsSplitBrain },
     'cut-while-booting': { lostWrites: 1169, checks: nfsSplitBrain },
     'both-disks-fail': turnsReadOnly,
     'busy-mount': stalls,

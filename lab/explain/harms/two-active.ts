@@ -38,12 +38,14 @@ export function twoActiveOf(record: RunRecord): TwoActive | undefined {
   if (overlap === undefined) return undefined;
   const run = runOf(record);
   const [first, second] = overlap.holders;
-  const decision = before(
-    run,
-    overlap.fromMs + longWaitMs,
+  const decisions = [
     { kind: 'peer-dead', node: second, subject: first },
     { kind: 'became-master', node: second },
-  );
+  ] as const;
+  // A decision may be logged after its effect. But one that follows an earlier one only repeats it.
+  const decision =
+    between(run, overlap.fromMs - longWaitMs, overlap.fromMs, ...decisions).at(-1) ??
+    before(run, overlap.fromMs + longWaitMs, ...decisions);
   const cause =
     decision &&
     firstCause([blockedByFirewall, messagesRejected, managerKilled, lostContact], {

@@ -175,7 +175,7 @@ export const namedFaults: readonly NamedFault[] = [
   ),
   faultOf(
     'interface-down',
-    'take a network interface down inside the node, like ifdown',
+    'take a network interface down inside the node; it keeps its addresses',
     'the state of the interface',
     nic,
     (values, site, limits) => interfaceDown(nicOf(values, site), limits),

@@ -8,6 +8,9 @@ export const cases: FaultCase[] = [
     ttlMs: 25_000,
     node: 'sv02',
     make: (bounds) => interfaceDown('eth1', bounds),
-    broken: async (lab) => !(await reaches(lab, 'sv02', address.sv01)),
+    broken: async (lab) => {
+      const { stdout } = await lab.machine('sv02').exec('ip -4 -o address show dev eth1');
+      return stdout.includes(' inet ') && !(await reaches(lab, 'sv02', address.sv01));
+    },
   },
 ];
