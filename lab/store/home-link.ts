@@ -7,9 +7,8 @@ export const homePage = 'index.html';
 /** The name of the folder of a sweep, a hunt or a tuning: its kind, its time and its subject. */
 export const campaignFolder = /^(sweep|hunt|tune)-(\d{8}T\d{6}Z)-(.*)$/;
 
-/** Returns the results folder, for itself, for the folder of its nights, and for those of its campaigns. */
+/** Returns the results folder, for itself and for those of its campaigns. */
 export function homeOf(folder: string): string {
-  if (basename(folder) === 'nights') return dirname(folder);
   // A tuning keeps its trials one level further down, and a hunt its tries two.
   const places = [folder, dirname(folder), dirname(dirname(folder))];
   const campaign = places.find((each) => campaignFolder.test(basename(each)));
@@ -25,6 +24,11 @@ export function homeOf(folder: string): string {
 export function withHomeLink(page: string, folder: string, results = dirname(folder)): string {
   const home = homeOf(folder === results ? folder : dirname(folder));
   if (home !== homeOf(results) && !existsSync(join(home, homePage))) return page;
+  return withLinkTo(home, page, folder);
+}
+
+/** Adds a link to the front page of `home` to a page in `folder`. */
+export function withLinkTo(home: string, page: string, folder: string): string {
   const path = [...relative(folder, home).split(sep).filter(Boolean), homePage].join('/');
   return page.replace(
     '<body>\n',

@@ -17,7 +17,7 @@ import type { Night } from '../../results/nights/night.ts';
 import { mergeFolders, type Merged } from '../../store/merge-folders.ts';
 import { runsWithOtherVersions } from './regressions/suspects.ts';
 import { notificationOf, type notify } from './webhook.ts';
-import { withHomeLink } from '../../store/home-link.ts';
+import { homeOf, withLinkTo } from '../../store/home-link.ts';
 
 export interface FinishRequest {
   /** Results folder. */
@@ -85,7 +85,10 @@ export async function concludeNight(
   for (const { file, render } of writers)
     await noteIfFails(`${file} of ${nightId} could not be written`, async () => {
       const text = render(report);
-      await replaceFile(join(directory, file), file === nightPage ? withHomeLink(text, directory) : text);
+      await replaceFile(
+        join(directory, file),
+        file === nightPage ? withLinkTo(homeOf(out), text, directory) : text,
+      );
       if (reports !== undefined)
         await replaceOwnFile(join(reports, file), render(linkedFrom(reports, out, report)), isReport);
     });

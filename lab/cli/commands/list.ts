@@ -12,9 +12,11 @@ import { isPath } from '../load/is-path.ts';
 
 export const topics = ['stacks', 'scenarios', 'faults', 'settings', 'providers', 'labs', 'runs'] as const;
 type Topic = (typeof topics)[number];
+const topicsOfStack: readonly Topic[] = ['scenarios', 'settings', 'runs'];
 
 export const examples: Examples = [
   ['lab list', 'stacks, scenarios and providers'],
+  ['lab list scenarios --stack heartbeat-sarge', 'scenarios that apply to a stack'],
   ['lab list faults', 'faults for lab inject, with their options'],
   ['lab list settings heartbeat-sarge', 'settings for --set, with their defaults'],
   ['lab list runs', 'all runs with their verdicts, oldest first'],
@@ -27,22 +29,24 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .description(`List ${topics.slice(0, -1).join(', ')} or ${topics.at(-1) ?? ''}.`)
     .argument('[topic]', 'what to list (default: stacks, scenarios and providers)')
     .argument('[stack]', 'same as --stack')
-    .addOption(new Option('--stack <name>', 'stack whose settings or runs are listed').env('LAB_STACK'))
+    .addOption(
+      new Option('--stack <name>', 'stack whose scenarios, settings or runs are listed').env('LAB_STACK'),
+    )
     .option('--scenario <name>', 'only runs of this scenario')
     .option('--night <id>', 'only runs of this night')
-    .option('--rebuild', 'rebuild the index of the runs first')
+    .option('--rebuild', 'rebuild the index first, and judge all older runs again')
     .addOption(outOption)
     .action(async (topic, stackArg, _options, command) => {
       const options = command.optsWithGlobals();
       const wanted: readonly Topic[] =
         topic === undefined ? ['stacks', 'scenarios', 'providers'] : [choiceOf(topics, topic, 'cannot list')];
-      if (stackArg !== undefined && topic !== 'settings' && topic !== 'runs')
+      // LAB_STACK is a default for commands; it does not filter a list.
+      const named = stackArg ?? (command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined);
+      if (stackArg !== undefined && !wanted.some((each) => topicsOfStack.includes(each)))
         throw new UsageError(
           `unexpected argument ${inQuotes(stackArg)}`,
           `'lab list ${topic ?? ''}' lists all of them`,
         );
-      // LAB_STACK is a default for commands; it does not filter the list of runs.
-      const named = stackArg ?? (command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined);
       const isOwn = topic === 'runs' && named !== undefined && isPath(named);
       const ownStack = isOwn ? (await loadStack(context, named)).name : undefined;
       const { scenario, night } = options;
@@ -87,7 +91,11 @@ async function listingOf(topic: Topic, context: CliContext, asked: ListRequest):
       };
     }
     case 'scenarios': {
-      const { scenarios } = await import('../registry/scenarios.ts');
+      const { stack } = asked.filter;
+      const scenarios =
+        stack === undefined
+          ? (await import('../registry/scenarios.ts')).scenarios
+          : await (await import('../lists/scenarios.ts')).scenariosFor(context, stack);
       return plain(scenarios.map(({ name, title, question, needs }) => ({ name, title, question, needs })));
     }
     case 'providers': {

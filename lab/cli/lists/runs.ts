@@ -1,11 +1,12 @@
 import { stackTitles } from '../../../provisioners/parts/stack-titles.ts';
-import type { RunSummary } from '../../results/run-summary.ts';
 import { openStore } from '../../store/open-store.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
+import { counted } from '../../util/text/counted.ts';
 import { choiceOf } from '../options.ts';
 import { printNote } from '../output.ts';
 import type { CliContext } from '../program.ts';
 import { scenarios } from '../registry/scenarios.ts';
+import { verdictText, withCurrentVerdicts, type ListedRun } from '../results/current-verdicts.ts';
 import { longestStallOf } from '../results/longest-stall.ts';
 import type { ListRequest, Listing, Row } from './listing.ts';
 
@@ -29,10 +30,17 @@ export async function runListing(
   for (const key of keys)
     ensureKnown(key, filter[key], [...known[key], ...runs.flatMap((run) => run[key] ?? [])]);
   const wanted = runs.filter((run) => keys.every((key) => (filter[key] ?? run[key]) === run[key]));
+  const listed = await withCurrentVerdicts(results, runs, { wanted, isUnlimited: rebuild });
+  const older = listed.filter(({ hasOlderChecks }) => hasOlderChecks).length;
+  if (older > 0)
+    printNote(
+      context,
+      `note: the checks of this release have not judged ${counted(older, 'run')}; 'lab list runs --rebuild' does that`,
+    );
   const failures = unreadable.map(({ run, problem }) => ({ run, verdict: 'unreadable', problem }));
   return {
-    data: [...wanted, ...failures.map(({ run, ...rest }) => ({ id: run, ...rest }))],
-    rows: [...wanted.map(runRow), ...failures],
+    data: [...listed, ...failures.map(({ run, ...rest }) => ({ id: run, ...rest }))],
+    rows: [...listed.map(runRow), ...failures],
   };
 }
 
@@ -43,12 +51,12 @@ function ensureKnown(what: string, name: string | undefined, known: readonly str
   choiceOf([...new Set(known)].sort(), name, `unknown ${what}`);
 }
 
-function runRow(run: RunSummary): Row {
+function runRow(run: ListedRun): Row {
   return {
     run: run.id,
     stack: run.stack,
     scenario: run.scenario,
-    verdict: run.verdict,
+    verdict: verdictText(run),
     stall: longestStallOf(run),
     when: `${run.startedAt.slice(0, 10)} ${run.startedAt.slice(11, 16)}`,
     night: run.night ?? '-',

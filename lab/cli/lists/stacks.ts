@@ -28,7 +28,8 @@ async function runsIn(results: string, context: CliContext): Promise<readonly Ru
   const { runs, unreadable } = await openStore(results).read();
   for (const { run, problem } of unreadable)
     printNote(context, `note: skipped ${run}, whose record cannot be read: ${problem}`);
-  return runs;
+  const { withCurrentVerdicts } = await import('../results/current-verdicts.ts');
+  return (await withCurrentVerdicts(results, runs)).filter(({ hasOlderChecks }) => !hasOlderChecks);
 }
 
 export type StackRuns = ReturnType<typeof stackRuns>;

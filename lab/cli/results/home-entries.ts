@@ -1,4 +1,4 @@
-// Reads what the front page of a results folder lists. It opens no record, so it stays quick with thousands of runs.
+// Reads what the front page of a results folder lists. It opens few records, so it stays quick with thousands of runs.
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -22,6 +22,7 @@ import { readOrEmpty } from '../../util/files/files.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
 import { counted } from '../../util/text/counted.ts';
 import { stacks } from '../registry/stacks.ts';
+import { verdictText, withCurrentVerdicts, type ListedRun } from './current-verdicts.ts';
 import { longestStallOf } from './longest-stall.ts';
 import { overallVerdict } from './print-run.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
@@ -41,7 +42,7 @@ export async function readHomeEntries(home: string): Promise<HomeEntry[]> {
 
 async function runEntries(home: string): Promise<HomeEntry[]> {
   const { runs, unreadable } = await openStore(home).read();
-  const byStack = Map.groupBy(runs, ({ stack }) => stack);
+  const byStack = Map.groupBy(await withCurrentVerdicts(home, runs), ({ stack }) => stack);
   const readable = [...byStack.values()].flatMap((same) => {
     const usual = usualSettings(same[0]);
     return same.map((run) => runEntry(run, usual));
@@ -68,7 +69,7 @@ function usualSettings(first: RunSummary): Settings {
 
 const assignment = ([name, value]: [string, Settings[string]]): string => `${name}=${String(value)}`;
 
-function runEntry(run: RunSummary, usual: Settings): HomeEntry {
+function runEntry(run: ListedRun, usual: Settings): HomeEntry {
   // Another cluster may have had the same name, and other settings.
   const changed = Object.entries(run.settings).filter(([name, value]) => value !== (usual[name] ?? value));
   return {
@@ -76,7 +77,9 @@ function runEntry(run: RunSummary, usual: Settings): HomeEntry {
     title: `${run.scenario} on ${run.stack}`,
     page: `${run.id}/report.html`,
     date: run.startedAt,
-    verdict: verdictBadge(run.broken === null ? run.verdict : 'unknown'),
+    verdict: run.hasOlderChecks
+      ? verdictBadge('unknown', verdictText(run))
+      : verdictBadge(run.broken === null ? run.verdict : 'unknown'),
     stall: longestStallOf(run),
     details: [...changed.map(assignment), ...(run.night === null ? [] : [run.night])],
   };

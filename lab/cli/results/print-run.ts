@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { exitCode, messageOf } from '../../util/errors.ts';
@@ -17,6 +18,10 @@ import { layoutOf, print, printColoured, printJson, printNote } from '../output.
 import type { FinishedRun } from '../../run/record/save-record.ts';
 import { eachServerSection } from '../../../reports/runs/each-server.ts';
 import { terminalText } from '../../../reports/document/terminal.ts';
+import { summaryOf } from '../../results/summarise.ts';
+import { indexFile } from '../../store/index-file.ts';
+import { addRejudged } from '../../store/rejudged-file.ts';
+import { checksId } from './checks-id.ts';
 import { withHomeLink } from '../../store/home-link.ts';
 
 type Judged = Pick<RunRecord, 'verdict'>;
@@ -120,10 +125,14 @@ async function pointsTo(link: string, directory: string): Promise<boolean> {
 
 /**
  * Writes the HTML report of a run next to its record.
+ * @param record as the current checks judge it
  * @param results as for `withHomeLink`
  * @returns the path of the report
  */
 export async function writePage(record: RunRecord, directory: string, results?: string): Promise<string> {
+  // Lists need not judge the run again.
+  if (existsSync(join(dirname(directory), indexFile)) && basename(directory) === record.id)
+    await addRejudged(dirname(directory), checksId(), summaryOf(record, null));
   const page = join(directory, 'report.html');
   // Recognise lab's own reports by their footer, so that a user's file of the same name is not overwritten.
   const isLabReport = (text: string): boolean => text.includes(', record schema ');

@@ -7,6 +7,7 @@ import { describeRuns, stackRuns, type StackRuns } from '../../../lab/cli/lists/
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { summaryOf } from '../../../lab/results/summarise.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
+import { recordWithLoss } from '../../fixtures/bad-records.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
@@ -83,7 +84,7 @@ describe('lab list stacks', () => {
   it('shows what ran and when as a table, with one row for each stack', () =>
     inFolder(async (folder) => {
       await keep(folder, run('2026-03-01'));
-      await keep(folder, run('2026-03-02', { verdict: 'fail' }));
+      await keep(folder, run('2026-03-02', { clients: recordWithLoss().clients }));
       const { code, stdout } = await runLab(folder, ['list', 'stacks']);
       expect(code).to.equal(0);
       const lines = stdout.split('\n').filter((line) => line.startsWith('heartbeat-sarge '));

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openStore } from '../../../lab/store/open-store.ts';
+import { exampleRecord } from '../../fixtures/record.ts';
 import { keepAsBefore, smallRecord } from '../../fixtures/runs.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
@@ -11,12 +12,12 @@ const startedAt = '2026-03-01T20:15:00.000Z';
 async function withRuns(work: (folder: string) => Promise<void>): Promise<void> {
   await inFolder(async (folder) => {
     const store = openStore(join(folder, 'lab-results'));
-    await store.keep(smallRecord({ id: 'run-1', startedAt }));
+    await store.keep(exampleRecord({ id: 'run-1', startedAt }));
     await store.keep(
       smallRecord({ id: 'run-2', startedAt, scenario: 'link-flap', verdict: 'fail', stallSeconds: null }),
       { night: 'night-1' },
     );
-    await store.keep(smallRecord({ id: 'run-3', startedAt, stack: 'pacemaker-centos7' }));
+    await store.keep(exampleRecord({ id: 'run-3', startedAt, stack: 'pacemaker-centos7' }));
     await work(folder);
   });
 }

@@ -45,6 +45,17 @@ describe('the front page of the results', function () {
       expect(page()).to.include('1 run, 1 tuning');
     }));
 
+  it('stays in a results folder that is called nights', () =>
+    inFolder(async (folder) => {
+      await fillResults(join(folder, 'nights'));
+      await runLab(folder, ['report', '--out', 'nights']);
+      expect(readdirSync(folder)).to.deep.equal(['nights']);
+      expect(readFileSync(join(folder, 'nights/index.html'), 'utf8')).to.include('3 runs');
+      expect(readFileSync(join(folder, 'nights/latest/report.html'), 'utf8')).to.include(
+        'href="../index.html"',
+      );
+    }));
+
   it("does not replace the user's own index.html", () =>
     inFolder(async (folder) => {
       await fillResults(folder);
@@ -60,7 +71,6 @@ describe('the front page of the results', function () {
     [`${tuningFolder}/run`, '../../index.html'],
     [`${tuningFolder}/trials/run`, '../../../index.html'],
     ['hunt-20270105T085515Z-shop/runs/key/run', '../../../../index.html'],
-    ['nights/night-1', '../../index.html'],
   ] as const)
     it(`is linked from a page in ${folder}`, () => {
       expect(withHomeLink('<body>\n', join('/results', folder))).to.include(`href="${path}"`);
