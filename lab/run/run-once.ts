@@ -6,7 +6,7 @@ import { unlessBroken } from '../util/concurrent.ts';
 import { hostWork, labClock } from '../util/time/lab-clock.ts';
 import { inspectedClusterOf } from './cluster/cluster-facts.ts';
 import { collectApplicationLogs, collectLogs, hasFailure } from './cluster/collect-logs.ts';
-import { identityOf, labDirectory, lockLab, markDirty } from './cluster/lab-folder.ts';
+import { identityOf, labDirectory, lockLab, markDirty, pausedRun } from './cluster/lab-folder.ts';
 import { pristineLab } from './cluster/life-cycle.ts';
 import { hasLiveSettings } from './cluster/live-settings.ts';
 import type { LabSpec } from './cluster/spec.ts';
@@ -92,7 +92,7 @@ export async function runOnce(spec: LabSpec, whole: Scenario, options: RunOption
   using lab = started;
   await using captures = options.capture === true ? await openCaptureFolder(outDirectory) : undefined;
   await options.onRestored?.();
-  await markDirty(labFolder, scenario.name);
+  await markDirty(labFolder, breakpoint === undefined ? scenario.name : pausedRun);
   const isChanged = !isTrial && (hasLiveSettings(spec) || spec.snapshot !== undefined);
   const healthy = isChanged
     ? await progress.step('inspect the changed cluster', () =>

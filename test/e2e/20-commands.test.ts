@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'chai';
 import { findProgram } from '../../lab/machines/host/programs.ts';
 import { RunRecord } from '../../lab/results/record.ts';
-import { lab, labFed, labWhen, machinePid } from './rig.ts';
+import { lab, labFed, labWhen, machinePid, workFolder } from './rig.ts';
 
 const scenario = ['scenario', 'hard-halt', '--stack', 'heartbeat-sarge', '--keep'];
 
@@ -58,6 +60,21 @@ describe('a lab that has been up before', () => {
     const lines = facts.flatMap((outcome) => outcome.stdout.trim().split('\n'));
     expect(lines).to.have.length(12);
     expect(new Set(lines).size).to.equal(12);
+  });
+});
+
+describe('a file that was edited with lab ssh', () => {
+  it('is saved, and stops the next run; what the earlier commands looked at does not', async () => {
+    await lab('ssh', 'nfs02', '--', "sed -i 's/^keepalive .*/keepalive 1/' /etc/ha.d/ha.cf");
+    const { status, stderr } = await lab(...scenario);
+    expect(status, stderr).to.equal(64);
+    expect(stderr.match(/\w+:\/etc[\w./]+/g)).to.deep.equal(['nfs02:/etc/ha.d/ha.cf']);
+    expect(stderr).to.include('--set keepalive=1;');
+    const [folder = ''] = /\.lab\/\S+/.exec(stderr) ?? [];
+    expect(readFileSync(join(workFolder, folder, 'nfs02/etc/ha.d/ha.cf'), 'utf8')).to.include(
+      'keepalive 1\n',
+    );
+    // The tests below restore the cluster, and so show that it stops only once.
   });
 });
 

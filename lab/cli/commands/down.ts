@@ -3,7 +3,9 @@ import { readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { entryFile, knownVagrantLabs } from '../../providers/vagrant/all-labs.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
-import { UsageError, inQuotes } from '../../util/errors.ts';
+import { editsText, readVisitedNodes, saveNewEdits } from '../../run/cluster/hand-edits/guard.ts';
+import { hasVisits } from '../../run/cluster/hand-edits/visits.ts';
+import { LabError, UsageError, ignoring, inQuotes } from '../../util/errors.ts';
 import { isRunning, listLabs, providerOfLab, unfinishedLabs, vagrantfileOf } from '../labs/known-labs.ts';
 import {
   failedLabs,
@@ -11,6 +13,7 @@ import {
   labDirectory,
   labsHome,
   readLabJson,
+  readUnfinishedJson,
 } from '../../run/cluster/lab-folder.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { printResult, printNote } from '../output.ts';
@@ -74,13 +77,15 @@ type Outcome = Record<'ended' | 'deleted', string[]>;
 
 async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome> {
   const { endEverything } = await import('../../providers/qemu.ts');
+  const home = labsHome(context.cwd);
+  const names = await readdir(home).catch(() => []);
+  for (const name of names) await saveEdits(context, home, name);
   const ended = await endEverything();
   const failures: unknown[] = [];
   const deleted: string[] = [];
   // Also check the labs of this folder one by one: they may have been moved here, or started with another
   // XDG_RUNTIME_DIR.
-  const home = labsHome(context.cwd);
-  const here = (await readdir(home).catch(() => [])).map((name) => join(home, name));
+  const here = names.map((name) => join(home, name));
   const vagrantLabs = (await knownVagrantLabs()).map(({ directory }) => directory).filter(existsSync);
   for (const directory of new Set([...here, ...vagrantLabs])) {
     const itsHome = dirname(directory);
@@ -131,6 +136,7 @@ async function takeOneDown(context: CliContext, options: GlobalOptions, purge: b
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));
   const name = hasFiles ? named : (await existingLab(context, options)).description.name;
   const ended = (await mayBeRunning(home, name)) ? [name] : [];
+  await saveEdits(context, home, name);
   await takeDown(context, home, name, purge);
   return { ended, deleted: existsSync(labDirectory(home, name)) ? [] : [name] };
 }
@@ -157,4 +163,16 @@ async function takeDown(context: CliContext, home: string, name: string, purge: 
   const providerName = (await providerOfLab(home, name)) ?? 'qemu';
   const provider = await openProvider(providerName, { home, boxFor: () => undefined });
   await down({ provider, home, name }, { purge });
+}
+
+/** Saves what the user has edited on the nodes, because stopping a cluster deletes their disks. */
+async function saveEdits(context: CliContext, home: string, name: string): Promise<void> {
+  const directory = labDirectory(home, name);
+  if (!hasVisits(directory)) return;
+  const description = (await readLabJson(directory)) ?? (await readUnfinishedJson(directory));
+  // The files of the user's stack may be gone, and the cluster must stop all the same.
+  const spec = description && (await specOf({ description, directory }, context).catch(ignoring(LabError)));
+  if (spec) await readVisitedNodes(spec, context.signal);
+  const edits = await saveNewEdits({ home, name });
+  if (edits !== undefined) printNote(context, `note: ${name} loses your changes to ${editsText(edits)}`);
 }

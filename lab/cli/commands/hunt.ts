@@ -7,6 +7,7 @@ import { remediesFor } from '../../campaigns/hunt/findings.ts';
 import { scenariosExpectedToFail } from '../../campaigns/hunt/openings.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';
 import { huntVerdict, type Violation, type Hunt } from '../../results/hunts/hunt.ts';
+import { stopAtEditsFirst } from '../../run/cluster/hand-edits/guard.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { concealedAssignment } from '../../stack/settings.ts';
@@ -126,6 +127,7 @@ async function search(
       `hunting on ${spec.stack.name} with seed ${hunt.seed}, in virtual time so that findings are reproducible`,
     );
   const progress = progressOf(context, options);
+  await stopAtEditsFirst(spec, context.signal);
   await prepareHost(context, spec, progress);
   // The hunt begins with the scenarios in which the audit expects harm.
   if (resumedFolder === undefined) hunt.suspects = scenariosExpectedToFail(await auditStack(spec, context));

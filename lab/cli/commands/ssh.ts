@@ -10,8 +10,11 @@ import type { ShellAccess } from '../../provider.ts';
 import { atHostPace } from '../../util/time/lab-clock.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { attach } from '../../run/cluster/life-cycle.ts';
-import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { printJson } from '../output.ts';
+import { beginVisit, readAgain } from '../../run/cluster/hand-edits/visits.ts';
+import { labDirectory } from '../../run/cluster/lab-folder.ts';
+import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
+import { printJson, printNote } from '../output.ts';
 import { ensureNodeExists, labToInspect, specOf } from '../labs/request.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 
@@ -37,23 +40,42 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const spec = await specOf(await labToInspect(context, options), context);
       ensureNodeExists(spec, node);
       using lab = await attach(spec, context.signal);
+      const machine = lab.machine(node);
+      // A run on a Vagrant project starts from the machines as they are, so it discards nothing.
+      const isWatched = spec.stack.project === undefined && (await watch(context, options, spec, machine));
+      let status: number | null;
       if (words.length === 0) {
         if (lab.shellAccess === undefined)
           throw new HostError(
             `provider ${spec.provider.name} has no interactive shell`,
             `run single commands with 'lab ssh ${node} -- <command>'`,
           );
-        context.exitWith(await atHostPace(openShell(await lab.shellAccess(node), context)));
-        return;
+        status = await atHostPace(openShell(await lab.shellAccess(node), context));
+      } else {
+        const result = await runOnNode(machine, commandLine(words), context, {
+          timeoutMs,
+          input: options.input && context.stdin.isTTY !== true ? context.stdin : undefined,
+          keepOutput: options.json === true,
+        });
+        if (options.json === true) printJson(context, { node, ...result });
+        status = result.status;
       }
-      const result = await runOnNode(lab.machine(node), commandLine(words), context, {
-        timeoutMs,
-        input: options.input && context.stdin.isTTY !== true ? context.stdin : undefined,
-        keepOutput: options.json === true,
-      });
-      if (options.json === true) printJson(context, { node, ...result });
-      context.exitWith(result.status ?? exitCode.unknown);
+      if (isWatched) await readAgain(labDirectory(spec.home, spec.name), machine, context.signal);
+      context.exitWith(status ?? exitCode.unknown);
     });
+}
+
+/** Returns true if edits on the node will be noticed. Otherwise it says why not. */
+async function watch(
+  context: CliContext,
+  { quiet }: GlobalOptions,
+  spec: LabSpec,
+  machine: Machine,
+): Promise<boolean> {
+  const obstacle = await beginVisit(spec, machine, context.signal);
+  if (obstacle !== undefined && quiet !== true)
+    printNote(context, `note: edits that you make now will not be saved, because ${obstacle}`);
+  return obstacle === undefined;
 }
 
 /** Runs a command, and prints its output as it arrives unless it is kept for --json. */

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { RunRecord } from '../../results/record.ts';
 import { cameUp } from '../../run/record/came-up.ts';
+import { stopAtEditsFirst } from '../../run/cluster/hand-edits/guard.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
@@ -66,6 +67,7 @@ export async function runBatch(
         '--keep-failed does not apply to a Vagrant project, whose machines lab always puts back',
         "to look at a broken cluster, use 'lab inject'",
       );
+    await stopAtEditsFirst(spec, context.signal);
     await prepareHost(context, spec, progress);
     stopsAfterwards = !isProject && !options.keep && !(await isRunning(spec));
     const isTemporary = stopsAfterwards && options.keepFailed !== true;

@@ -6,7 +6,7 @@ import { HostError, messageOf } from '../../util/errors.ts';
 import { holdLock, lockPurpose, type Lock } from '../../util/files/file-lock.ts';
 import { makeFolder } from '../../util/files/make-folder.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
-import { replaceFile } from '../../util/files/files.ts';
+import { readOrEmpty, replaceFile } from '../../util/files/files.ts';
 
 /**
  * Names become folders that may be deleted recursively, so lab.json must not be able to name any other path.
@@ -89,6 +89,11 @@ export function failedLogsDirectory(home: string, name: string): string {
   return join(home, `${name}${failedSuffix}`);
 }
 
+/** Returns the folder for files that a user has edited on the nodes of a lab. It outlives the lab. */
+export function editsDirectory(home: string, name: string): string {
+  return join(home, `${name}.edits`);
+}
+
 /** Returns the names of the labs that have a folder of logs from a failed start. */
 export async function failedLabs(home: string): Promise<string[]> {
   const entries = await readdir(home).catch(() => []);
@@ -124,7 +129,7 @@ export async function readLabs(
           directory,
           state: running ? 'running' : snapshotLost ? 'damaged' : 'stopped',
           ...(typeof running === 'object' ? { state: 'unknown', problem: messageOf(running.error) } : {}),
-          busyWith: (await lockPurpose(lockFile(directory))) ?? null,
+          busyWith: (await busyWith(directory)) ?? null,
           dirty: isDirty(directory),
         };
       }),
@@ -195,6 +200,13 @@ export async function markDirty(directory: string, why: string): Promise<void> {
   await writeFile(join(directory, 'dirty'), `${why}\n`);
 }
 
+/** The reason for `markDirty` of a run that is going to be paused. */
+export const pausedRun = 'a paused run';
+
+export function hasPausedRun(directory: string): boolean {
+  return readOrEmpty(join(directory, 'dirty')) === `${pausedRun}\n`;
+}
+
 export async function markClean(directory: string): Promise<void> {
   await rm(join(directory, 'dirty'), { force: true });
 }
@@ -205,6 +217,11 @@ export async function lockLab(directory: string, purpose: string): Promise<Lock>
     throw await inaccessible(dirname(directory), error);
   });
   return await holdLock(lockFile(directory), purpose, { what: `cluster ${basename(directory)}` });
+}
+
+/** Returns what the process that holds the lock of the lab is doing. */
+export function busyWith(directory: string): Promise<string | undefined> {
+  return lockPurpose(lockFile(directory));
 }
 
 /** Runs `work` with the lock of the lab. @throws HostError naming the process that holds the lock */

@@ -41,6 +41,8 @@ import { applyPlan, secretsOf, usualWaitMs } from './apply-plan.ts';
 import { writeFiles } from '../../util/files/files.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { descriptionOf, labRequestOf, sameLab } from './description.ts';
+import { stopAtEdits } from './hand-edits/guard.ts';
+import { forgetVisits } from './hand-edits/visits.ts';
 
 export const healthySnapshot = 'healthy';
 const syncLimitMs = 120_000;
@@ -72,6 +74,7 @@ interface Startup {
 /**
  * Returns a healthy lab, in the quickest way: attaches to the running lab if nothing has changed it,
  * otherwise restores its snapshot, otherwise provisions it. The caller holds the lab's lock.
+ * @throws UsageError the first time that this would discard a user's edits
  */
 export async function bringUp(
   spec: LabSpec,
@@ -141,6 +144,8 @@ function hasSettings(stored: LabDescription, { settings }: LabSpec): boolean {
 async function restore(startup: Startup, snapshot: string): Promise<HealthyLab | undefined> {
   const { spec, progress, signal } = startup;
   const directory = labDirectory(spec.home, spec.name);
+  await stopAtEdits(spec, signal);
+  await forgetVisits(directory);
   if (readHealthyInspection(directory) === undefined) {
     progress.note(`its ${healthyFile} is missing or out of date`);
     return undefined;
@@ -171,6 +176,8 @@ async function makeReady(startup: Startup, lab: Lab): Promise<HealthyLab> {
 
 async function provision(startup: Startup, directory: string): Promise<HealthyLab> {
   const { spec, progress, signal } = startup;
+  await stopAtEdits(spec, signal);
+  await forgetVisits(directory);
   await spec.provider.destroy(spec.name, { purge: false });
   // Until lab.json is removed, a failure leaves the old lab stopped, with its snapshot.
   if ((await readLabJson(directory)) !== undefined)

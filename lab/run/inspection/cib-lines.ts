@@ -40,6 +40,24 @@ export function configurationLines(cib: Element): string[] {
   ];
 }
 
+/**
+ * Returns all that an operator has configured, with its secrets: a line for each element, after the resource or node
+ * that it belongs to.
+ */
+export function operatorLines(cib: Element): string[] {
+  const linesOf = (element: Element, owner: string): string[] => {
+    const { tag, attributes, children } = element;
+    const { id = '', name = '' } = attributes;
+    if (fencePeerConstraint.test(id) || (tag === 'nvpair' && internalName.test(name))) return [];
+    const isOwner = /^(?:primitive|group|clone|master|bundle|node|\w+_defaults)$/.test(tag);
+    const place = isOwner ? `${owner} ${id || tag}` : owner;
+    const words = attributeWords(element).sort();
+    const own = words.length === 0 && !isOwner ? [] : [[place, tag, ...words].join(' ')];
+    return [...own, ...children.flatMap((child) => linesOf(child, place))];
+  };
+  return childrenOf(cib, 'configuration').flatMap((each) => linesOf(each, ''));
+}
+
 function constraintLine(constraint: Element): string {
   const parts = [constraint, ...descendantsOf(constraint, 'rule', 'expression', 'resource_ref')];
   const kind = constraint.tag.replace(/^rsc_/, '');
