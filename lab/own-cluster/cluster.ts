@@ -5,6 +5,7 @@ import type { ResourceLine } from './model/resource.ts';
 import type { Export } from './model/nfs.ts';
 import type { Line, Option, Source, UnreadableError, Place } from './source.ts';
 import type { Keepalived } from './model/keepalived.ts';
+import type { BootSetting, ServiceFile } from './model/service-file.ts';
 import type { Sighting } from './other-software.ts';
 
 /** A user's cluster, as far as the files describe it. Every value records its file and line. */
@@ -28,6 +29,9 @@ export interface OwnCluster {
   reactorFiles: string[];
   /** The signs of other software and of data, in all files. */
   sightings: Sighting[];
+  bootSettings: BootSetting[];
+  /** True for a report, or a copy of all of /etc. It has the files of every installed package, used or not. */
+  isWholeSystem: boolean;
   secrets?: ComparedSecret[] | undefined;
 }
 
@@ -49,6 +53,8 @@ export interface Configuration {
   drbd: Drbd | undefined;
   exports: Export[];
   nfsConf: Option[];
+  /** The files that may configure its services. No twin gets them. */
+  serviceFiles: ServiceFile[];
 }
 
 /** Where the servers set one secret, and whether they agree. It does not contain the secret itself. */

@@ -120,7 +120,13 @@ const known: readonly Software[] = [
   software('NFS-Ganesha', 'store', 'folder', 'nfs-ganesha ganesha\\.nfsd', {
     files: /\/ganesha[^/]*\.conf$/,
   }),
-  software('an NFS server', 'store', 'folder', 'nfsd nfs-(?:kernel-)?server'),
+  software('an NFS server', 'store', 'folder', 'nfsd nfsserver nfs-(?:kernel-)?server'),
+  software(
+    'an iSCSI target',
+    'store',
+    'other',
+    'tgtd? iscsitarget ietd iscsi-scstd iscsi_(?:np|trx|ttx) targetcli',
+  ),
 
   software('HAProxy', 'stateless', 'web', 'haproxy', { files: /\/haproxy[^/]*\.(?:cfg|conf)$/ }),
   software('nginx', 'stateless', 'web', 'nginx openresty tengine', {
@@ -161,6 +167,10 @@ export function softwareOfFile(path: string, text: string): Software | undefined
   return known.find(({ files, setting }) => files?.test(path) === true || setting?.test(text) === true);
 }
 
+/** Returns true if this is the name of software that keeps data, and leaves the failover to others. */
+export const isStore = (name: string): boolean =>
+  known.some((each) => each.name === name && each.role === 'store');
+
 /** The programs of the system, the network and monitoring, which keep no data of clients. */
 const systemPrograms = new RegExp(
   `^(?:${`sshd? crond? chronyd? ntpd? r?syslog(?:d|-ng)? logrotate sysctl modprobe security pam selinux audit cloud ucf systemd.* sysconfig default dpkg apt rpm dhcp dhclient
@@ -180,6 +190,9 @@ export const isHarmless = (program: string): boolean =>
 
 /** Matches the daemons and timers that copy changed files to another host. rsyncd only receives them. */
 export const copyingDaemon = /^(?:lsyncd|syncthing|unison|csync2|sersync2?|mirrord|osync)(?![a-z])/i;
+
+/** The ports of SMB, SQL Server, Oracle, NFS, iSCSI, MySQL, PostgreSQL, Redis and MongoDB. */
+export const dataPort = /(?<![\w.-])(?:445|1433|1521|2049|3260|3306|5432|6379|27017)(?![\w.])/g;
 
 const targets: Record<Protocol, string> = {
   postgres: 'postgres://<user>@<host>/<database>',
@@ -207,5 +220,7 @@ export interface Sighting extends Pick<Software, 'name' | 'protocol'> {
   role: Software['role'] | 'copier' | 'storage' | 'unknown';
   /** True if the whole file belongs to the software; false if a line names it. */
   isFile: boolean;
+  /** For the file of a proxy, the ports of databases and file servers that it names. */
+  ports?: string[];
   at: Place;
 }

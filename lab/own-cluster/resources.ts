@@ -88,6 +88,11 @@ export function scriptedBy({ ownScript }: Resource, kind: 'drbd' | 'filesystem')
   return ownScript?.storage.filter((each) => kindOf(each) === kind) ?? [];
 }
 
+/** Returns true if a resource is a service of this kind, or if the user's own script for it starts one. */
+export function starts(resource: Resource, kind: ResourceKind): boolean {
+  return [resource, ...(resource.ownScript?.services ?? [])].some((each) => kindOf(each) === kind);
+}
+
 /** Returns the Filesystem resources, and the mounts in the user's own scripts. */
 export const allMountsOf = memoised((configuration: Configuration): readonly Resource[] => {
   return resourcesOf(configuration).flatMap((each) =>

@@ -34,6 +34,7 @@ import { serversOf } from './layout/servers.ts';
 import { chooseSystems, isMixed } from './layout/systems.ts';
 import { addSystemCaveats } from './machines/system-caveats.ts';
 import { reportUnusedOptions } from './layout/unused-options.ts';
+import { ensureNotKinder, reportUnservedExports } from './layout/kinder.ts';
 import { keepsNoData } from './layout/helpers.ts';
 import { recordClientSetup, standInClientSetup, connectionClientSetup } from './services/request-clients.ts';
 import type { ClientSetup } from './services/service.ts';
@@ -53,13 +54,14 @@ export interface Design extends Layout {
 
 const managers = { pacemaker: pacemakerManager, heartbeat: heartbeatManager, keepalived: keepalivedManager };
 
+const findingsOf = memoised((cluster: OwnCluster) => audit(cluster));
+
 /** Returns a finding about an unfilled template value, or an error that keeps the cluster from starting. */
-const obstacleIn = memoised((cluster: OwnCluster) =>
-  audit(cluster).find(
+const obstacleIn = (cluster: OwnCluster) =>
+  findingsOf(cluster).find(
     (each) =>
       each.id === 'placeholder' || keepsFromStarting(each) || (isGap(each) && each.preventsStart === true),
-  ),
-);
+  );
 
 /**
  * Derives a twin from the user's files.
@@ -119,6 +121,8 @@ export function designOf(
   const changed = changedSettingsOf(unedited.configurations[0], values);
   const input = { configuration, changed, options, mainFile, addCaveat, knownServices: twinServices };
   ensureStorageScriptsRun(input);
+  ensureNotKinder(given, findingsOf(given), addCaveat);
+  reportUnservedExports(input);
   const servers = serversOf(cluster, input);
   const systems = chooseSystems(input, servers);
   if (isMixed(systems)) ensureSystemsCanMix(input);

@@ -43,5 +43,6 @@ export function filesOfStack({ stack, settings }: ClusterRequest): Collected {
       );
       return kind === undefined ? [] : [{ file: step.path.slice(1), kind, text }];
     });
-  return { sources, others: [], unchecked: [], unread: [], reactorFiles: [], sightings: [] };
+  const besides = { others: [], reactorFiles: [], sightings: [], serviceFiles: [], bootSettings: [] };
+  return { sources, unchecked: [], unread: [], isWholeSystem: false, ...besides };
 }

@@ -7,7 +7,9 @@ import { differentSecrets, missingCopies, serversDiffer } from './servers-differ
 import { loopbackName, packagedBug } from './corrected.ts';
 import { brokenChains } from './data/broken-chains.ts';
 import { asyncDatabases } from './data/own-replication.ts';
-import { earlyAcknowledgement, oneReplica } from './durability.ts';
+import { unguardedDisks } from './data/guarded-disks.ts';
+import { startsAtBoot } from './at-boot.ts';
+import { earlyAcknowledgement, lazyWrites, oneReplica } from './durability.ts';
 import { fenceRace, heartbeatFenceRace } from './fence-race.ts';
 import {
   fenceDelayTooLong,
@@ -22,6 +24,7 @@ import { addressBeforeLun, nameRefusedByLio } from './iscsi.ts';
 import { forcedPromotion, promotesStaleData, stopKeepsDisk } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, clientList, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
+import { unmanagedExports } from './unmanaged-exports.ts';
 import { noFencing } from './no-fencing.ts';
 import { addressElsewhere, notTiedToData, unknownDataLocation } from './placement.ts';
 import { clientLinkNotMonitored, ignoresQuorum, oneLink, votes } from './quorum.ts';
@@ -43,6 +46,7 @@ const rules: readonly Rule[] = [
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
   ...[earlyAcknowledgement, asyncDatabases, brokenChains, oneReplica, hangingHandler],
+  ...[lazyWrites, startsAtBoot, unguardedDisks, unmanagedExports],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, notMonitored],
   ...[clientList, waitsForLease, stateStaysBehind, serverScope, addressBeforeExport, addressBeforeLun],

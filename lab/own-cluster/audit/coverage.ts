@@ -3,7 +3,7 @@ import type { Resource } from '../model/resource.ts';
 import { startsPacemaker, wordsOf } from '../model/heartbeat.ts';
 import { include } from '../formats/keepalived/includes.ts';
 import { collectHint } from '../input/no-configuration.ts';
-import { exportsOf, kindOf, managerOf, resourcesOf, scriptedBy } from '../resources.ts';
+import { exportsOf, kindOf, managerOf, resourcesOf, scriptedBy, starts } from '../resources.ts';
 import { clusterKinds, firstLineOf, valueOf, type Line } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
 import { asSentence } from '../../util/text/sentence.ts';
@@ -12,7 +12,8 @@ import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isDrbdDevice, drbdResourceName } from './data/devices.ts';
 import { selfReplicating, unreadScriptsAmong } from './data/keeps-data.ts';
 import { replicationModeOf } from './data/own-replication.ts';
-import { dataGapsOf } from './data/unknown-data.ts';
+import { dataGapsOf, hasStorage } from './data/unknown-data.ts';
+import { serviceGapsOf } from './data/unread-files.ts';
 import { unpromotedUsers } from './storage.ts';
 import { idleSources } from './unused-files.ts';
 import { managerFactsOf } from '../managers.ts';
@@ -193,7 +194,7 @@ const missingFstabEntry = ({ id, at }: Resource): Gap => ({
 });
 
 function missingExports(configuration: Configuration): Gap[] {
-  const [server] = resourcesOf(configuration, 'nfs');
+  const server = resourcesOf(configuration).find((each) => starts(each, 'nfs'));
   if (server === undefined || exportsOf(configuration).length > 0) return [];
   return [
     { text: `The exports of ${server.id} are unknown: /etc/exports is missing or empty`, at: server.at },
@@ -243,7 +244,18 @@ function ownReplication(configuration: Configuration): Gap[] {
 export function uncheckedData(cluster: OwnCluster, known: readonly AuditFinding[]): AuditFinding[] {
   const isPlain = known.some(({ id, severity }) => id === 'copied-later' && severity === 'serious');
   const gaps = dataGapsOf(cluster).filter((gap) => !isPlain || gap.role === 'cluster');
-  return gaps.map((gap) => notChecked(gap, gap.remedy));
+  // Without storage, one sign of data is enough.
+  const [configuration] = cluster.configurations;
+  const hasOtherGap =
+    !hasStorage(configuration) &&
+    (dataGapsOf(cluster).length > 0 || selfReplicating(configuration).length > 0);
+  const ofServices = hasOtherGap || managerOf(configuration) === undefined ? [] : serviceGapsOf(cluster);
+  return [
+    ...gaps.map((gap) => notChecked(gap, gap.remedy)),
+    ...ofServices
+      .filter(({ at }) => !gaps.some((gap) => gap.at.file === at.file))
+      .map((gap) => ({ ...notChecked(gap, gap.remedy), isKinderInTwin: true })),
+  ];
 }
 
 function unansweredAgents({ cib }: Configuration): Gap[] {

@@ -1,8 +1,9 @@
 import type { Configuration } from '../cluster.ts';
 import type { Host } from '../model/drbd.ts';
 import { membersOn, clusterMembersOf } from '../nodes.ts';
-import { drbdResourceOf, writableExports, metaOf, resourcesOf } from '../resources.ts';
+import { drbdResourceOf, kindOf, writableExports, metaOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
+import { isLazy, serviceSettingsOf, unsafeSettingsOf } from './data/service-settings.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { drbdOptionLists } from './replication.ts';
 
@@ -50,6 +51,23 @@ export const earlyAcknowledgement: Rule = (configuration) => [
     });
   }),
 ];
+
+/** Finds the options with which a database or Samba confirms a write that it has not flushed. */
+export const lazyWrites: Rule = (configuration) =>
+  serviceSettingsOf(configuration).flatMap((service) =>
+    unsafeSettingsOf(service)
+      .filter(isLazy)
+      .map(({ name, value, at, rule }) =>
+        finding('lazy-writes', seriousIf(rule.isConditional !== true), at, {
+          message: `${service.resource.id} runs with ${name}=${value}.`,
+          consequence: rule.harm,
+          remedy: `Set ${name}=${rule.advised} on every server, or accept the risk in lab.yaml. Writes get slower, and lab has not tried your load.`,
+          ...((rule.isConditional === true || kindOf(service.resource) === 'other') && {
+            isKinderInTwin: true,
+          }),
+        }),
+      ),
+  );
 
 export function oneReplica(configuration: Configuration): AuditFinding[] {
   return resourcesOf(configuration, 'drbd').flatMap((disk) => {

@@ -23,6 +23,8 @@ export interface AuditFinding extends Place {
   command?: string;
   /** True if the twin does not reproduce the cause, so a run on the twin would pass. This is not printed. */
   isNotReproducedByTwin?: boolean;
+  /** True if the twin works better than the cluster would, so that a pass proves nothing. Not printed. */
+  isKinderInTwin?: boolean;
   /**
    * True if the cluster, or a resource of it, cannot start, provided that the finding is serious. A part that is not checked then only prevents a twin. Not
    * printed.
@@ -62,7 +64,8 @@ export function finding(
   const message = maskPlaceholders(words.message);
   const consequence = maskPlaceholders(words.consequence);
   const remedy = maskPlaceholders(words.remedy);
-  return { id, severity, file, line, ...words, message, consequence, remedy };
+  const ofTwin = words.isKinderInTwin === true && { isNotReproducedByTwin: true };
+  return { id, severity, file, line, ...words, ...ofTwin, message, consequence, remedy };
 }
 
 export function keepsFromStarting({ id, severity, preventsStart }: AuditFinding): boolean {
@@ -74,6 +77,7 @@ export function keepsFromStarting({ id, severity, preventsStart }: AuditFinding)
 export function printable(whole: AuditFinding): AuditFinding {
   const {
     isNotReproducedByTwin,
+    isKinderInTwin,
     preventsStart,
     isRoutine,
     about,

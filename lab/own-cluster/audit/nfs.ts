@@ -8,6 +8,7 @@ import {
   isInPlainClone,
   movingWith,
   resourcesOf,
+  starts,
 } from '../resources.ts';
 import { isOn, optionOf, sourcesOf, statementsOf, valueOf } from '../source.ts';
 import { isOlderThan } from '../versions.ts';
@@ -53,9 +54,9 @@ export const waitsForLease: Rule = (configuration) => {
 export const stateStaysBehind: Rule = (configuration) => {
   const consequence = 'The other server does not know the clients, so they lose their locks at a failover.';
   const ganesha = resourcesOf(configuration).filter(({ type }) => /^nfs-ganesha|^ganesha-nfs/.test(type));
-  const unshared = resourcesOf(configuration, 'nfs').filter(
-    (server) => isInPlainClone(server) || !isStateShared(configuration, server),
-  );
+  const unshared = resourcesOf(configuration)
+    .filter((each) => starts(each, 'nfs'))
+    .filter((server) => isInPlainClone(server) || !isStateShared(configuration, server));
   const unclear = unshared.flatMap((server) => unclearState(configuration, server) ?? []);
   return [
     ...unclear,
@@ -159,7 +160,12 @@ function settingsOfScope(configuration: Configuration, server: Resource): string
  */
 function settingsThatMoveState(configuration: Configuration, server: Resource): string[] {
   const { id, agent, params } = server;
-  if (isInPlainClone(server) || !agent.startsWith('ocf:') || optionOf(params, 'nfs_shared_infodir'))
+  if (
+    isInPlainClone(server) ||
+    !agent.startsWith('ocf:') ||
+    server.ownScript !== undefined ||
+    optionOf(params, 'nfs_shared_infodir')
+  )
     return [];
   const { folder } = privateFolder(configuration, movingWith(configuration, server), 'nfsinfo');
   if (folder === undefined) return [];

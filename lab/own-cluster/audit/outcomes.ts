@@ -19,7 +19,7 @@ const maxIdsInList = 6;
 
 const idsThatMayChangeOutcome = words(`
   votes sbd-without-majority watchdog-before-vote fence-delay-eats-timeout quorum-of-two policy-without-handler without-notify
-  not-tied-to-data not-replicated rejected`);
+  not-tied-to-data not-replicated rejected unguarded-disk starts-at-boot`);
 
 /** Names resources. A long list names their groups instead, so that no service is left out. */
 function idsOf(resources: readonly Resource[]): string {

@@ -3,28 +3,35 @@ import type { Resource } from '../model/resource.ts';
 import { fenceOutcomeOf, isHypervisorAgent, needsMachineName } from '../fence-outcome.ts';
 import { isFencingOff, isSbdDevice, isUnreliableFenceAgent, sbdOf } from '../fencing.ts';
 import { clusterMembersOf } from '../nodes.ts';
-import { isInNoClone, kindOf, managerOf, movingWith, resourcesOf, scriptedBy } from '../resources.ts';
+import { isInNoClone, kindOf, managerOf, movingWith, resourcesOf, scriptedBy, starts } from '../resources.ts';
 import { firstLineOf, optionOf, type Line } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import { distinctBy } from '../../util/distinct-by.ts';
 import { listed } from '../../util/text/counted.ts';
 import { servicesOf } from './ask/answers.ts';
-import { chainsOf, mountPointOf, type Chain } from './data/chain.ts';
+import { chainsOf, isOnClusterMount, mountPointOf, type Chain } from './data/chain.ts';
 import { drbdNamesOf } from './data/chain-text.ts';
 import { isUnknownStorage, keepsData, managesStorage, selfReplicating } from './data/keeps-data.ts';
 import { dataGapsOf } from './data/unknown-data.ts';
+import { reservationsOf, reservesDisks } from './data/guarded-disks.ts';
+import { serviceSettingsOf } from './data/service-settings.ts';
+import { serviceGapsOf, strayFolderOf } from './data/unread-files.ts';
+import { isProcessList } from '../input/sightings.ts';
 import { aboutNetworks } from './address-networks.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
 /** Returns what the result depends on, although the files cannot show it. The most important comes first. */
 export function takenOnTrust(cluster: OwnCluster): AuditFinding[] {
   const [configuration] = cluster.configurations;
-  const hasDataGap = dataGapsOf(cluster).length > 0 || selfReplicating(configuration).length > 0;
+  const hasDataGap = [dataGapsOf(cluster), serviceGapsOf(cluster), selfReplicating(configuration)].some(
+    ({ length }) => length > 0,
+  );
   const all = [
     ...aboutNetworks(cluster),
     ...aboutFencing(configuration),
     ...chainsOf(configuration).flatMap((chain) => aboutChain(configuration, chain) ?? []),
-    ...aboutServices(configuration, hasDataGap),
+    ...reservationsOf(configuration).assumed,
+    ...aboutServices(cluster, hasDataGap),
     ...aboutAddresses(cluster, hasDataGap),
     ...aboutFiles(cluster),
   ];
@@ -65,10 +72,12 @@ function aboutFencing(configuration: Configuration): Line[] {
         : `${who} knows the machines by the names or ports in its parameters.`;
     lines.push({ text, at: device.at });
   }
-  if (devices[0] !== undefined)
+  const hasUnguardedDisk = reservationsOf(configuration).findings.length > 0;
+  const trusted = devices.filter((each) => !hasUnguardedDisk || !reservesDisks(each));
+  if (trusted[0] !== undefined)
     lines.push({
-      text: `Fencing with ${idsOf(devices)} works, and hits the right server.`,
-      at: devices[0].at,
+      text: `Fencing with ${idsOf(trusted)} works, and hits the right server.`,
+      at: trusted[0].at,
     });
   const sbd = sbdOf(configuration);
   if (sbd !== undefined)
@@ -99,8 +108,20 @@ function aboutChain(configuration: Configuration, { links, end, at }: Chain): Li
   }
 }
 
-/** Returns where services are assumed to keep their data, if no parameter says so. */
-function aboutServices(configuration: Configuration, hasDataGap: boolean): Line[] {
+/** Returns where services are assumed to keep their data, if neither a parameter nor a file says so. */
+function aboutServices(cluster: OwnCluster, hasDataGap: boolean): Line[] {
+  const [configuration] = cluster.configurations;
+  const located = cluster.configurations.flatMap((each) =>
+    serviceSettingsOf(each)
+      .filter(
+        ({ folders, defaultFolders }) =>
+          folders.length > 0 || defaultFolders.some(({ value }) => isOnClusterMount(each, value)),
+      )
+      .map(({ resource }) => resource),
+  );
+  const shown = new Set(
+    [...located, ...serviceGapsOf(cluster).flatMap(({ services }) => services)].map(({ id }) => id),
+  );
   const applications = resourcesOf(configuration).filter(
     (each) => isInNoClone(each) && keepsData(each) === 'unknown',
   );
@@ -108,6 +129,9 @@ function aboutServices(configuration: Configuration, hasDataGap: boolean): Line[
     (each) =>
       !['nfs', 'export', 'target', 'lun'].includes(kindOf(each)) &&
       !managesStorage(each) &&
+      !starts(each, 'nfs') &&
+      !shown.has(each.id) &&
+      strayFolderOf(configuration, each) === undefined &&
       !optionOf(each.params, 'datadir', 'pgdata'),
   );
   return services.flatMap((service) => {
@@ -140,7 +164,11 @@ function aboutAddresses(cluster: OwnCluster, hasDataGap: boolean): Line[] {
   const resources = resourcesOf(configuration).filter((each) => !['fence', 'ping'].includes(kindOf(each)));
   const [first] = resources;
   if (first === undefined || hasDataGap || resources.some((each) => kindOf(each) !== 'address')) return lines;
-  const names = new Set(cluster.sightings.flatMap(({ role, name }) => (role === 'stateless' ? name : [])));
+  // Many servers run a DNS cache for themselves, so its process does not show what answers at the address.
+  const shown = cluster.sightings.filter(
+    ({ protocol, at }) => protocol !== 'other' || !isProcessList(at.file),
+  );
+  const names = new Set(shown.flatMap(({ role, name }) => (role === 'stateless' ? name : [])));
   if (names.size > 0)
     lines.push({
       text: `The service at ${idsOf(resources)} is ${[...names].join(' or ')}, runs on every server, and keeps no data that has to move with it.`,

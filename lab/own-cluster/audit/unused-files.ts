@@ -1,10 +1,10 @@
 import { basename } from 'node:path/posix';
 import type { Configuration, OwnCluster } from '../cluster.ts';
 import { isNeverConfiguration } from '../file-names.ts';
-import { exportsOf, managerOf, resourcesOf } from '../resources.ts';
+import { allMountsOf, exportsOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, type Source } from '../source.ts';
 import { listed } from '../../util/text/counted.ts';
-import { managesStorage } from './data/keeps-data.ts';
+import { serviceSettingsOf } from './data/service-settings.ts';
 import { memoised } from '../../util/memoised.ts';
 import { finding, type AuditFinding } from './finding.ts';
 import { managerFactsOf } from '../managers.ts';
@@ -24,7 +24,12 @@ export function unusedParts(cluster: OwnCluster): AuditFinding[] {
     consequence: 'Anything that lab skips is neither audited nor copied to the twin.',
     remedy: 'If it matters, see docs/reference/audit.md for the files that lab reads.',
   };
-  const files = [...cluster.others.map(otherFile), ...idleSources(cluster)];
+  const services = cluster.configurations.flatMap(serviceSettingsOf);
+  const read = new Set(services.flatMap(({ used }) => used.flatMap(({ setup }) => setup.files)));
+  const files = [
+    ...cluster.others.filter(({ file }) => !read.has(file)).map(otherFile),
+    ...idleSources(cluster),
+  ];
   return [
     ...cluster.skipped.map(({ text, at }) =>
       finding('not-read', 'note', at, { message: `${text}.`, ...advice }),
@@ -59,9 +64,9 @@ function whyIdle(configuration: Configuration, source: Source): string | undefin
     case 'verbatim':
       return isCalled(configuration, source) ? undefined : 'no resource, handler or script calls it';
     case 'fstab':
-      return !manager.hasAgents || resourcesOf(configuration).some(managesStorage)
+      return !manager.hasAgents || allMountsOf(configuration).length > 0
         ? undefined
-        : 'no script of the cluster mounts by fstab';
+        : 'the cluster mounts nothing';
     case 'sbd':
     case 'corosync':
       return manager.usesCorosync

@@ -36,12 +36,16 @@ import { followSetupScripts, kindOfCommands, kindOfScript } from './script-gaps.
 import { collectHint, noConfiguration } from './no-configuration.ts';
 import { isProcessList, sightingsIn } from './sightings.ts';
 import type { Sighting } from '../other-software.ts';
+import type { ServiceFile } from '../model/service-file.ts';
+import { bootSettingsIn, unitEnabledBy } from './boot-settings.ts';
+import { serviceFilesIn } from './service-files.ts';
 import { commandsInTranscript } from '../shell/transcript.ts';
 import { partsOf, type Part } from '../shell/written-files.ts';
 
 /** The files of a cluster, sorted by their kind but not yet parsed. */
 export interface Collected extends Omit<OwnCluster, 'configurations' | 'placeholders' | 'skipped'> {
   sources: Source[];
+  serviceFiles: ServiceFile[];
 }
 
 const limits = { files: 200_000, fileMib: 8, totalMib: 256 };
@@ -73,6 +77,10 @@ export async function collect(path: string, signal?: AbortSignal): Promise<Colle
     unread: [],
     reactorFiles: [],
     sightings: sightingsIn(texts, folder.isReport),
+    serviceFiles: serviceFilesIn(new Map([...texts].filter(([file]) => !links.has(file))), folder.isReport),
+    bootSettings: bootSettingsIn(texts, folder.isReport),
+    isWholeSystem:
+      folder.isReport || [...texts.keys()].some((file) => /(?:^|\/)etc\/(?:passwd|login\.defs)$/.test(file)),
   };
   const linkTargets = new Set(
     [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
@@ -185,7 +193,7 @@ function addFile(file: string, folder: Folder, collected: Collected): void {
     collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
   else if (isReactorPromoter(text) && !isNotesFile(file, text ?? '')) collected.reactorFiles.push(file);
   else if (found.length > 0) collected.sources.push(...sources);
-  else if (!isProcessList(file) && !folder.variableFiles.has(file))
+  else if (!isProcessList(file) && unitEnabledBy(file) === undefined && !folder.variableFiles.has(file))
     collected.others.push({ file, content: contentOf(file, text, collected.sightings) });
 }
 

@@ -3,6 +3,7 @@ import { basename } from 'node:path/posix';
 import { distinctBy } from '../../util/distinct-by.ts';
 import {
   copyingDaemon,
+  dataPort,
   isHarmless,
   softwareOfFile,
   softwareOfProgram,
@@ -52,7 +53,10 @@ export function sightingsIn(texts: ReadonlyMap<string, string | undefined>, isRe
 function ofText(file: string, text: string, isReport: boolean): Sighting[] {
   const isProgram = looksLikeScript(file, text) || text.startsWith('#!') || kindByPath(file) !== undefined;
   const software = isProgram ? undefined : softwareOfFile(pathToMatch(file), text);
-  if (software !== undefined) return [sighting(software, firstLineOf(file), true)];
+  if (software !== undefined) {
+    const ports = statementsOf({ file, text }).flatMap((line) => line.text.match(dataPort) ?? []);
+    return [{ ...sighting(software, firstLineOf(file), true), ports }];
+  }
   return commandsIn(file, text)?.flatMap(ofCommand) ?? (isReport ? [] : ofOtherSettings(file, text));
 }
 

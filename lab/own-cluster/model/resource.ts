@@ -18,7 +18,9 @@ export interface Resource {
     file: string;
     /** What it promotes and mounts, as resources of the agents that would do the same. */
     storage: Resource[];
-    /** Where lab cannot tell that. */
+    /** The units and init scripts that it starts. */
+    services: Resource[];
+    /** Where lab cannot tell what it promotes and mounts. */
     unchecked: Unchecked[];
   };
 }

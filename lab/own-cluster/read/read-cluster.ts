@@ -35,6 +35,7 @@ import { ensureWithinLimit } from '../limits.ts';
 import { isOlderThan } from '../versions.ts';
 import { followResourceScripts } from './resource-scripts.ts';
 import { readTestedKeepalived } from '../formats/keepalived/config-test.ts';
+import type { ServiceFile } from '../model/service-file.ts';
 import { readSbd } from '../formats/sbd/read.ts';
 
 /** After each refusal, drbdadm has to read all other files again. */
@@ -46,10 +47,8 @@ type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
  * Reads the files of a cluster. Those that cannot be read are listed in `unread`.
  * @throws UsageError if nothing can be read, or the files do not describe one cluster
  */
-export async function readCluster(
-  { sources: given, others, unchecked, unread, reactorFiles, sightings, secrets }: Collected,
-  tools: Tools,
-): Promise<OwnCluster> {
+export async function readCluster(collected: Collected, tools: Tools): Promise<OwnCluster> {
+  const { sources: given, unchecked, unread, serviceFiles, ...besides } = collected;
   const stripped = given.map((source): ReturnType<typeof plainCrmsh> =>
     source.kind === 'crmsh' ? plainCrmsh(source) : { source },
   );
@@ -63,8 +62,15 @@ export async function readCluster(
     unchecked: [...unchecked, ...leftOut.flatMap((each) => each.unchecked)],
     skipped: leftOut.flatMap((each) => each.skipped),
   };
+  const servers = byServer(sources);
+  const serviceFilesOf = (folder: string): ServiceFile[] =>
+    serviceFiles.filter(
+      ({ file }) => !servers.some(([other]) => other !== folder && file.startsWith(`${other}/`)),
+    );
   const [first, ...further] = await Promise.all(
-    byServer(sources).map(([folder, own]) => readConfiguration(folder, own, tools, report)),
+    servers.map(([folder, own]) =>
+      readConfiguration({ folder, sources: own, serviceFiles: serviceFilesOf(folder) }, tools, report),
+    ),
   );
   if (first === undefined) throw new TypeError('no folder');
   const { haCf, haresources, corosync, keepalived, cib, drbd } = first;
@@ -81,7 +87,6 @@ export async function readCluster(
   report.skipped.push(...unmentionedSources(sources, [first, ...further], report));
   ensureOneCluster([first, ...further], placeholders.length > 0);
   ensureNoSecondCluster([first, ...further], sources);
-  const besides = { others, reactorFiles, sightings, secrets };
   return { configurations: [first, ...further], placeholders, ...besides, ...report };
 }
 
@@ -143,8 +148,7 @@ function isHarmlessPlaceholder({ at }: Line, sources: readonly Source[]): boolea
 }
 
 async function readConfiguration(
-  folder: string,
-  given: Source[],
+  { folder, sources: given, serviceFiles }: Pick<Configuration, 'folder' | 'sources' | 'serviceFiles'>,
   tools: Tools,
   report: Report,
 ): Promise<Configuration> {
@@ -265,7 +269,8 @@ async function readConfiguration(
   report.unchecked.push(
     ...unappliedQuorumCommands(cib?.quorumCommands ?? [], plain.corosync, cib?.impliedCorosync),
   );
-  const configuration = { folder, sources: given.filter((each) => !unused.has(each)), ...plain, cib, drbd };
+  const sources = given.filter((each) => !unused.has(each));
+  const configuration = { folder, sources, serviceFiles, ...plain, cib, drbd };
   if (cib !== undefined && isOlderThan(configuration, 'Pacemaker', '3.0.2')) {
     for (const { name, at } of cib.properties)
       if (oldNameByNewName.has(name))

@@ -1,7 +1,7 @@
-// Finds what the user's own scripts, agents and units promote and mount when the cluster starts them.
+// Finds what the user's own scripts, agents and units promote, mount and start when the cluster starts them.
 import { basename } from 'node:path/posix';
 import type { Configuration } from '../cluster.ts';
-import { scriptedResource, type Resource } from '../model/resource.ts';
+import { scriptedResource, type Resource, type Started } from '../model/resource.ts';
 import { kindOf, resourcesOf } from '../resources.ts';
 import { textsOf } from '../model/shell-command.ts';
 import { followWithHelpers } from '../shell/with-helpers.ts';
@@ -72,12 +72,13 @@ function effectOf(
   const { started, unchecked } = startedBy(commands, fstab);
   const mayHideStorage = followed.helpers.some(({ text }) => storageTool.test(text));
   const gaps = mayHideStorage ? followed.gaps : [];
-  const storage = started
-    .filter(({ type }) => type === 'drbddisk' || type === 'Filesystem')
-    .map(scriptedResource);
+  const isStorage = ({ type }: Started): boolean => type === 'drbddisk' || type === 'Filesystem';
+  const storage = started.filter(isStorage).map(scriptedResource);
+  const services = startedBy(followed.commands, fstab).started.filter((each) => !isStorage(each));
   return {
     file: script.file,
     storage: distinctBy(storage, ({ id }) => id),
+    services: services.map(scriptedResource),
     unchecked: [
       ...gaps.map((gap) => ({ ...gap, remedy: "Check the script with 'bash -n'." })),
       ...distinctBy(unchecked, ({ at }) => placeText(at)),

@@ -4,6 +4,8 @@ import { valueOf } from '../../../lab/own-cluster/source.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { NoTwinError, plainWord } from '../basics/input.ts';
 import type { Layout } from '../layout/layout.ts';
+import { serviceSettingsOf } from '../../../lab/own-cluster/audit/data/service-settings.ts';
+import { lazyOptionsOf } from './lazy-options.ts';
 import type { Preparation } from './service.ts';
 import { always, onActionOf } from '../basics/occasions.ts';
 
@@ -28,7 +30,9 @@ export function dataFolderOf({ configuration, storage, addCaveat }: Layout, reso
   const mounts = storage.mounts.filter((mount) =>
     movingWith(configuration, resource).includes(mount.resource),
   );
+  const settings = serviceSettingsOf(configuration).find((each) => each.resource === resource);
   const given =
+    valueOf(settings?.folders, 'datadir', 'pgdata', 'data_directory') ??
     valueOf(resource.params, 'datadir', 'pgdata') ??
     (kindOf(resource) === 'mariadb' ? '/var/lib/mysql' : '/var/lib/pgsql/data');
   if (mounts.some(({ directory }) => isBelow(given, directory)))
@@ -53,16 +57,19 @@ export function prepareDatabase(layout: Layout, kind: 'mariadb' | 'postgresql'):
   if (second !== undefined)
     throw new NoTwinError(second.at, `${second.id} is a second ${kind}`, 'remove it in a copy of the files');
   if (resource === undefined) return undefined;
+  const lazy = lazyOptionsOf(layout, kind);
+  const flushing =
+    lazy.length > 0 ? `with your ${lazy.join(', ')} on all servers` : 'that flushes each commit';
   layout.addCaveat(
     resource.at,
-    `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit, unless the parameters of the resource turn that off. A large database takes longer to recover.`,
+    `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} ${flushing}. A large database takes longer to recover.`,
     { what: "an empty database with lab's configuration", when: onActionOf(resource) },
   );
   const prepare = kind === 'mariadb' ? mariadb : postgresql;
-  return prepare(layout, dataFolderOf(layout, resource), databasePort(resource));
+  return prepare(layout, dataFolderOf(layout, resource), databasePort(resource), lazy);
 }
 
-function mariadb({ nodes }: Layout, folder: string, port: number): Preparation {
+function mariadb({ nodes }: Layout, folder: string, port: number, lazy: readonly string[]): Preparation {
   const options = [
     `datadir=${folder}`,
     `port=${port}`,
@@ -72,6 +79,7 @@ function mariadb({ nodes }: Layout, folder: string, port: number): Preparation {
     'innodb_log_file_size=8M',
     'aria_pagecache_buffer_size=4M',
     'key_buffer_size=1M',
+    ...lazy,
   ];
   const account =
     'FLUSH PRIVILEGES;\\nCREATE DATABASE lab;\\nCREATE USER lab;\\nGRANT ALL ON lab.* TO lab;\\n';
@@ -94,7 +102,7 @@ function mariadb({ nodes }: Layout, folder: string, port: number): Preparation {
   };
 }
 
-function postgresql(layout: Layout, folder: string, port: number): Preparation {
+function postgresql(layout: Layout, folder: string, port: number, lazy: readonly string[]): Preparation {
   const { nodes } = layout;
   const options = [
     "listen_addresses='*'",
@@ -102,6 +110,7 @@ function postgresql(layout: Layout, folder: string, port: number): Preparation {
     'shared_buffers=16MB',
     'min_wal_size=32MB',
     'max_wal_size=32MB',
+    ...lazy,
   ];
   const unit = `[Service]\nType=notify\nUser=postgres\nExecStart=${postgresPrograms(layout)}/postgres -D ${folder}\nKillMode=mixed\nKillSignal=SIGINT\n`;
   return {

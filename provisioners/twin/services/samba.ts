@@ -9,6 +9,7 @@ import { file, run, wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout/layout.ts';
 import type { Client } from '../basics/client.ts';
 import { clientsCanUse, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
+import { lazyOptionsOf } from './lazy-options.ts';
 import { firstMountPoint } from './mount-point.ts';
 import { always } from '../basics/occasions.ts';
 
@@ -31,9 +32,11 @@ export function sambaClientSetup(layout: Layout, clients: Client[]): ClientSetup
   const { nodes, networks, serviceType, address, addCaveat } = layout;
   const folder = posix.join(firstMountPoint(layout), recordsFolder);
   const share = `lab${serviceType.number}`;
+  const lazy = lazyOptionsOf(layout, 'samba');
+  const options = [`[${share}]`, `path = ${folder}`, 'read only = no', ...lazy];
   addCaveat(
     (serviceType.resource ?? address).at,
-    `The twin does not use your smb.conf. Linux clients write to a share at ${folder} with SMB 3; Windows reconnects differently.`,
+    `The twin does not use your smb.conf${lazy.length > 0 ? `, except for ${lazy.join(', ')}` : ''}. Linux clients write to a share at ${folder} with SMB 3; Windows reconnects differently.`,
     { what: "lab's smb.conf and Linux clients", when: always },
   );
   const attach = (values: Settings): string =>
@@ -45,7 +48,7 @@ export function sambaClientSetup(layout: Layout, clients: Client[]): ClientSetup
     settings,
     preparation: {
       steps: [
-        file(nodes, `/etc/samba/${share}.conf`, `[${share}]\npath = ${folder}\nread only = no\n`),
+        file(nodes, `/etc/samba/${share}.conf`, `${options.join('\n')}\n`),
         run(nodes, 'Prepare Samba', [
           "grep -q '^smb ports' /etc/samba/smb.conf || printf '[global]\\nserver role = standalone server\\nsmb ports = 445\\nload printers = no\\ndisable spoolss = yes\\n' >/etc/samba/smb.conf",
           `cat /etc/samba/${share}.conf >>/etc/samba/smb.conf`,

@@ -141,6 +141,22 @@ const twoProxies: Files = {
   'web2/keepalived.conf': proxy(100, unicast('192.0.2.12', '192.0.2.11')),
 };
 
+const withMariadb: Files = {
+  ...crm(
+    /primitive nfsd[^]*group.*/,
+    'primitive db systemd:mariadb op monitor interval=20s\ngroup nfs files db address',
+  ),
+  'etc/mysql/my.cnf': '[mysqld]\ndatadir = /srv/nfs/mysql\ninnodb_flush_log_at_trx_commit = 1\n',
+};
+
+const onSharedDisk: Files = {
+  'corosync.conf': pacemaker['corosync.conf'] ?? '',
+  'crm.txt': `primitive keys stonith:fence_scsi params devices=/dev/sdb pcmk_host_list="nfs1 nfs2" meta provides=unfencing
+primitive address IPaddr2 params ip=192.0.2.100 cidr_netmask=24 op monitor interval=20s
+${nfsService.replace('/dev/drbd0', '/dev/sdb1').replace(/colocation.*\norder.*\n/, '')}`,
+  'etc/fstab': '/dev/sdb1 /srv/nfs ext4 noauto 0 0\n',
+};
+
 export const clusters: readonly Files[] = [
   pacemaker,
   withPreference,
@@ -157,4 +173,6 @@ export const clusters: readonly Files[] = [
   keepalivedOnDrbd,
   oneProxy,
   twoProxies,
+  withMariadb,
+  onSharedDisk,
 ];

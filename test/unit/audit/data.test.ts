@@ -84,6 +84,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   'one export on the mount, and one beside it': [
     exporting('/srv/shop/a *(rw)\n/scratch *(rw)'),
     'not-replicated exports:2',
+    'unmanaged-export exports:1',
   ],
   'an export that fstab mounts from elsewhere': [
     { ...exporting('/gl/a *(rw)'), 'etc/fstab': 'localhost:/vol /gl glusterfs _netdev 0 0\n' },
@@ -121,6 +122,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   'an export on a bind mount from a local folder': [
     exporting('/exports/shop *(rw)', bound('/srv/local')),
     'not-replicated! crm.txt:1',
+    'unmanaged-export exports:1',
   ],
   'a bind mount from a local folder': [bound('/srv/local'), 'not-replicated crm.txt:1'],
 };

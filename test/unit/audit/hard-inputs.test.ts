@@ -26,7 +26,7 @@ const verdicts: Record<string, string[]> = {
     'not-checked pga/etc/repmgr.conf:1',
   ],
   'drbd-file-by-echo': ['not-checked prepare.sh:13'],
-  'ganesha-recovery': ['not-checked setup.sh:7'],
+  'ganesha-recovery': ['not-checked setup.sh:7', 'not-checked etc/ganesha/ganesha.conf:1'],
   'no-check-at-all': ['unwatched lb1/etc/keepalived/keepalived.conf:1'],
   'own-pool-agent': ['not-checked usr/lib/ocf/resource.d/site/pool:4'],
   'placeholder-as-node': ['not-checked cluster.yml:1', 'placeholder cluster.yml:5'],

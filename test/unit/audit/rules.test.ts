@@ -10,7 +10,11 @@ const plus = (lines: string, files = pacemaker) => crm(/$/, `${lines}\n`, files)
 const withoutHandlers = res(/ {4}(?:fence-peer|after-resync).*\n/g, '');
 const unconstrained = crm(/^(?:colocation|order).*/gm, '');
 const longDelay = plus('property stonith-timeout=20 priority-fencing-delay=30\nrsc_defaults priority=1');
-const exported = (line: string) => ({ ...heartbeat, exports: `${line}\n` });
+const exported = (line: string) => ({
+  ...edited(heartbeat, 'haresources', 'mysqld', 'nfs-kernel-server'),
+  exports: `${line}\n`,
+  'var/lib/nfs': '/var/lib/mysql/nfs\n',
+});
 const onZfs = crm(/Filesystem.*ext4/, 'ZFS params pool=tank', smallCluster);
 const voting = (from: string | RegExp, to: string, name = 'quorum-device') =>
   edited(filesOf(name), 'corosync.conf', from, to);

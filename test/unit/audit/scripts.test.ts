@@ -90,6 +90,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   'a file that a shell under sudo writes': [
     before("sudo sh -c 'cat >/etc/exports' <<EOF", '/srv/shop *(rw,async)', 'EOF'),
     'async-export! setup.sh:3',
+    'unmanaged-export setup.sh:3',
   ],
   ...Object.fromEntries(
     [
@@ -218,7 +219,7 @@ describe('the audit of setup scripts', function () {
       'lab did not use corosync.log: a log.',
       'lab did not use crm.txt.bak: by its name, a note, a backup or the like.',
       `lab did not use ${Object.keys(many).slice(0, 8).join(', ')} and 1 more: not recognised as cluster configuration.`,
-      'lab did not use etc/fstab: no script of the cluster mounts by fstab.',
+      'lab did not use etc/fstab: the cluster mounts nothing.',
       'lab did not use etc/init.d/shop: no resource, handler or script calls it.',
       'lab did not use etc/nfs.conf: the cluster has no NFS server.',
     ]);

@@ -17,6 +17,25 @@ export const nfsAndIscsiFindings = {
     scenario: 'power-cut',
     source: 'exports(5), async',
   },
+  'unmanaged-export': {
+    finds: '/etc/exports names a folder on a disk that moves, but the cluster does not start NFS',
+    reason:
+      'Nothing exports the folder again after a move, so clients may get errors. An NFS server that keeps ' +
+      'running can also keep the old server from unmounting the disk.',
+    remedy:
+      'Let the cluster start the NFS server after the file system and before the address. That interrupts ' +
+      'the clients, so try it on a twin first.',
+    exceptions: 'The line may be left over, and no NFS server may run.',
+    examples: [
+      {
+        given: '/etc/exports has /srv/nfs/share.',
+        file: 'haresources',
+        wrong: ['nfs1 drbddisk::nfs Filesystem::/dev/drbd0::/srv/nfs::ext4 192.0.2.100'],
+        right: ['nfs1 drbddisk::nfs Filesystem::/dev/drbd0::/srv/nfs::ext4 nfs-kernel-server 192.0.2.100'],
+      },
+    ],
+    source: 'exportfs(8)',
+  },
   'client-list': {
     finds: 'an exportfs resource has several clients in its clientspec',
     reason:

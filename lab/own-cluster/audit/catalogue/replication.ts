@@ -41,6 +41,53 @@ export const replicationFindings = {
     ],
     source: 'lsyncd(1); rsync(1)',
   },
+  'lazy-writes': {
+    finds: 'MySQL, MariaDB, PostgreSQL or Samba confirms a write before it is on the disk',
+    reason:
+      'DRBD and a shared disk have only what the service has flushed. If the active server crashes, the ' +
+      'other one lacks the last confirmed writes. With fsync=off, the database can also be corrupt.',
+    remedy: 'Give the option the value that the finding names, on every server. Writes get slower.',
+    exceptions:
+      'Accept the finding if you can afford to lose the last writes. It is a warning if the harm depends ' +
+      'on your storage, your tables or the binary log.',
+    examples: [
+      {
+        file: 'etc/mysql/my.cnf',
+        wrong: ['innodb_flush_log_at_trx_commit = 2'],
+        right: ['innodb_flush_log_at_trx_commit = 1'],
+      },
+    ],
+    scenario: 'power-cut',
+    source:
+      'MariaDB, "InnoDB System Variables"; PostgreSQL, "Non-Durable Settings"; smb.conf(5), strict sync',
+  },
+  'unguarded-disk': {
+    finds: 'fencing by reservation does not cover the disk with the data',
+    reason:
+      'fence_scsi and fence_mpath leave the server running, and only take away the disks in devices. ' +
+      'The fenced server can still write to any other disk, while the new one has mounted it.',
+    remedy:
+      'List every disk with data in devices. Change that while the service is stopped, because a server ' +
+      'cannot write to a reserved disk until it is unfenced.',
+    exceptions:
+      'A disk has several names. If the two names are of different kinds, lab takes on trust that they ' +
+      'mean the same disk.',
+    examples: [
+      {
+        given: 'The data is on /dev/sdb1.',
+        file: 'crm.txt',
+        wrong: [
+          'primitive keys stonith:fence_scsi params devices=/dev/sdc \\',
+          '    pcmk_host_list="nfs1 nfs2" meta provides=unfencing',
+        ],
+        right: [
+          'primitive keys stonith:fence_scsi params devices=/dev/sdb \\',
+          '    pcmk_host_list="nfs1 nfs2" meta provides=unfencing',
+        ],
+      },
+    ],
+    source: 'fence_scsi(8), devices',
+  },
   'no-flushes': {
     finds: 'DRBD does not flush the cache of its disk',
     reason: 'A power cut can lose writes on a replica that DRBD still considers up to date.',

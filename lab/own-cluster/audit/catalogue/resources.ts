@@ -54,6 +54,24 @@ export const resourcesFindings = {
     ],
     source: 'the agents IPaddr2 and Filesystem',
   },
+  'starts-at-boot': {
+    finds: "the servers start a service or mount a disk at boot, although that is the cluster's job",
+    reason:
+      'A server that boots mounts a shared disk while the other has it, which destroys the file system. ' +
+      'The mount of a DRBD device fails on a standby, and can keep it from booting. An enabled service ' +
+      'starts without its disk, and runs on both servers.',
+    remedy: 'On every server, add noauto to the line in fstab, and disable the service without stopping it.',
+    exceptions: 'Clones and cluster file systems run on all servers, and do not get this finding.',
+    examples: [
+      {
+        given: 'The cluster mounts /dev/sdb1, which the servers share.',
+        file: 'etc/fstab',
+        wrong: ['/dev/sdb1 /srv/nfs ext4 defaults 0 0'],
+        right: ['/dev/sdb1 /srv/nfs ext4 noauto 0 0'],
+      },
+    ],
+    source: 'fstab(5), noauto; systemd.mount(5), nofail',
+  },
   'not-tied-to-data': {
     finds: 'a resource can start before its storage, or on another server',
     reason:

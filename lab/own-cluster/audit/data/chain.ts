@@ -16,7 +16,7 @@ import {
   scriptedBy,
   type ResourceKind,
 } from '../../resources.ts';
-import { optionOf, valueOf, type Place } from '../../source.ts';
+import { firstLineOf, optionOf, valueOf, type Place } from '../../source.ts';
 import {
   activatorsOf,
   deviceOf,
@@ -30,6 +30,7 @@ import {
   type LogicalVolume,
 } from './devices.ts';
 import { containerVolumesOf, isUnknownStorage } from './keeps-data.ts';
+import { serviceSettingsOf } from './service-settings.ts';
 import { memoised } from '../../../util/memoised.ts';
 
 /** Where the path of some data ends. */
@@ -107,8 +108,15 @@ function dataFoldersOf(configuration: Configuration): { folder: string; at: Plac
     const isOnMount = mounts.some((mount) => isBelow(directory, mount));
     return isOnMount || (isWritable && !(isRoot && mounts.some((mount) => isBelow(mount, directory))));
   });
+  // Clones of a database may each have their own data, but those of Samba serve the same files.
+  const read = serviceSettingsOf(configuration).filter(
+    ({ resource, format }) => isInNoClone(resource) || format.service === 'samba',
+  );
+  const located = new Set(read.flatMap(({ resource, folders }) => (folders.length > 0 ? resource : [])));
+  const ofSettings = read.flatMap(({ folders }) => folders.map(({ value, at }) => ({ folder: value, at })));
   const services = resourcesOf(configuration).filter(isInNoClone);
   const ofServices = services.flatMap((each) => {
+    if (located.has(each)) return [];
     const option = optionOf(each.params, 'datadir', 'pgdata');
     if (option !== undefined) return { folder: option.value, at: option.at };
     // These are only guesses, so they count where they lead to a mount.
@@ -117,8 +125,23 @@ function dataFoldersOf(configuration: Configuration): { folder: string; at: Plac
     const mounted = likely.filter((folder) => mounts.some((mount) => isBelow(folder, mount)));
     return mounted.map((folder) => ({ folder, at: each.at }));
   });
-  const all = [...exported.map(({ directory, at }) => ({ folder: directory, at })), ...ofServices];
+  const all = [
+    ...exported.map(({ directory, at }) => ({ folder: directory, at })),
+    ...ofSettings,
+    ...ofServices,
+  ];
   return all.filter(({ folder }) => folder.startsWith('/'));
+}
+
+export function isOnClusterMount(configuration: Configuration, path: string): boolean {
+  return allMountsOf(configuration).some(
+    (mount) => mountPointOf(mount) !== '/' && isBelow(path, mountPointOf(mount)),
+  );
+}
+
+/** Returns true if a path leads to a mount of the cluster, or may lead to storage that lab does not know. */
+export function isOnClusterStorage(configuration: Configuration, path: string): boolean {
+  return traceFolder(configuration, path, firstLineOf(), []).end.kind !== 'outside-mounts';
 }
 
 /** @param passed the mounts and symbolic links that have led here */

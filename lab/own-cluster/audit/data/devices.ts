@@ -91,6 +91,20 @@ function canonicalPath(device: string): string {
   return volume === undefined ? device : `/dev/${volume.group}/${volume.name}`;
 }
 
+/** Returns one name for the spellings of a device that the files show to be the same. */
+export function identityOf(configuration: Configuration, device: string): string {
+  const minor = minorOf(configuration, device);
+  if (minor !== undefined) return `/dev/drbd${minor}`;
+  const wwid =
+    /^\/dev\/(?:mapper\/3|disk\/by-id\/(?:wwn-0x|(?:scsi|dm-name|dm-uuid-mpath)-3))([\da-f]{16,}.*)$/i.exec(
+      device,
+    );
+  if (wwid !== null) return `wwid:${wwid[1]?.toLowerCase() ?? ''}`;
+  return canonicalPath(device.replaceAll('"', ''))
+    .replace(/^(?:-U ?|--uuid[ =]|\/dev\/disk\/by-uuid\/)/, 'UUID=')
+    .replace(/^(?:-L ?|--label[ =]|\/dev\/disk\/by-label\/)/, 'LABEL=');
+}
+
 export const volumeGroupOf = ({ params }: Resource): string => valueOf(params, 'volgrpname', 'vgname') ?? '';
 
 /** Returns the cluster resources that activate a logical volume. */

@@ -3,6 +3,7 @@ import { basename } from 'node:path/posix';
 import type { Configuration } from '../../cluster.ts';
 import { isOtherLanguage } from '../../formats/keepalived/scripts.ts';
 import type { Call } from '../../model/keepalived.ts';
+import { dataPort } from '../../other-software.ts';
 import { readScript } from '../../shell/read-script.ts';
 import { optionOf, type Line } from '../../source.ts';
 
@@ -16,9 +17,6 @@ const processQuery = new RegExp(
     .map(({ source }) => source)
     .join('|'),
 );
-
-/** The ports of SMB, SQL Server, Oracle, NFS, iSCSI, MySQL, PostgreSQL, Redis and MongoDB. */
-const databasePort = /(?<![\w.-])(?:445|1433|1521|2049|3260|3306|5432|6379|27017)(?![\w.])/;
 
 /** The shell's own commands, and the tools for text, processes, networks, mail and the addresses of clouds. */
 const commonTools = new Set(
@@ -85,7 +83,7 @@ export function checkedBy({ keepalived }: Configuration): { programs: Line[]; da
   return {
     programs: [...asked, ...tracked].map(({ text, at }) => ({ text: basename(text), at })),
     databasePorts: lines.flatMap(({ text, at }) => {
-      const [port] = databasePort.exec(text) ?? [];
+      const [port] = text.match(dataPort) ?? [];
       return port === undefined ? [] : { text: port, at };
     }),
   };

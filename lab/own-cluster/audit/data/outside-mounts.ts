@@ -1,10 +1,19 @@
 import type { Configuration } from '../../cluster.ts';
-import { allMountsOf, exportsOf, isBelow, kindOf, resourcesOf, serviceKinds } from '../../resources.ts';
+import {
+  allMountsOf,
+  exportsOf,
+  isBelow,
+  kindOf,
+  movingWith,
+  resourcesOf,
+  serviceKinds,
+} from '../../resources.ts';
 import { sourcesOf, statementsOf, type Place } from '../../source.ts';
 import { memoised } from '../../../util/memoised.ts';
 import { finding, type AuditFinding } from '../finding.ts';
 import { folderChainsOf, mountPointOf, type Chain } from './chain.ts';
-import { keepsData, selfReplicating } from './keeps-data.ts';
+import { keepsData, managesStorage, selfReplicating } from './keeps-data.ts';
+import { serviceSettingsOf } from './service-settings.ts';
 
 /** Reports a folder with data that is on no file system of the cluster. */
 export function outsideMounts(
@@ -24,7 +33,7 @@ export function outsideMounts(
       consequence: 'Unless all servers mount shared storage there, its data does not fail over.',
       remedy: 'Let the cluster mount a replicated or shared disk there.',
     });
-  const remedy = `Move it below ${mountPointOf(mount)}.`;
+  const remedy = `Move it below ${mountPointOf(mount)}, while its service is stopped.`;
   if (!strandedFoldersOf(configuration).has(folder) || mayLeadElsewhere(configuration, folder))
     return finding('not-replicated', 'warning', at, {
       message,
@@ -39,8 +48,8 @@ export function outsideMounts(
 }
 
 /**
- * Returns the folders that should plainly be on the cluster's disk: the exports if none of them is, and the
- * data folder of the only service. Beside data that does fail over, a folder may be local on purpose.
+ * Returns the folders that should plainly be on the cluster's disk: the exports or shares if none of them is, the
+ * folders of a database that moves with a mount, and the data folder of the only service. Beside data that does fail over, a folder may be local on purpose.
  */
 const strandedFoldersOf = memoised((configuration: Configuration): ReadonlySet<string> => {
   const exported = new Set(exportsOf(configuration).map(({ directory }) => directory));
@@ -53,7 +62,19 @@ const strandedFoldersOf = memoised((configuration: Configuration): ReadonlySet<s
     const folders = some.flatMap(({ end }) => (end.kind === 'outside-mounts' ? end.folder : []));
     return folders.length === some.length ? folders : [];
   };
-  return new Set([...ifAllOutside(ofExports), ...(services.length === 1 ? ifAllOutside(chains) : [])]);
+  const ofSettings = serviceSettingsOf(configuration).flatMap(({ resource, format, folders }) => {
+    const own = chains.filter(({ links: [top] }) => folders.some(({ value }) => value === top));
+    if (format.service === 'samba') return ifAllOutside(own);
+    const hasMount = movingWith(configuration, resource).some(
+      (each) => kindOf(each) === 'filesystem' || managesStorage(each),
+    );
+    return hasMount ? own.flatMap((each) => ifAllOutside([each])) : [];
+  });
+  return new Set([
+    ...ifAllOutside(ofExports),
+    ...ofSettings,
+    ...(services.length === 1 ? ifAllOutside(chains) : []),
+  ]);
 });
 
 /** Returns true if the files have a link or a mount, outside of the cluster, that may cover a folder. */

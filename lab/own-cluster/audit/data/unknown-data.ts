@@ -6,6 +6,7 @@ import type { Resource } from '../../model/resource.ts';
 import { isHarmless, measureCommands, softwareOfProgram, type Sighting } from '../../other-software.ts';
 import { kindOf, managerOf, movingWith, resourcesOf, writableExports } from '../../resources.ts';
 import { placeText, sourcesOf, type Line } from '../../source.ts';
+import { softwareRunBy } from './files-of-resource.ts';
 import { isStorage, keepsData, selfReplicating } from './keeps-data.ts';
 import { checkedBy, uncommonProgramsOf } from './keepalived-programs.ts';
 
@@ -45,9 +46,10 @@ function unexplainedSightings({ configurations: [configuration], sightings }: Ow
   );
   // A database that replicates itself has a finding of its own.
   const replicating = softwareOf(selfReplicating(configuration));
-  const managed = softwareOf(resourcesOf(configuration));
+  const managed = resourcesOf(configuration).flatMap((each) => softwareRunBy(configuration, each));
+  const onSharedDisk = hasLunOnDisk(configuration) ? softwareOf(resourcesOf(configuration, 'target')) : [];
   const counts = ({ role, name }: Sighting): boolean => {
-    if (role === 'stateless' || replicating.includes(name)) return false;
+    if (role === 'stateless' || replicating.includes(name) || onSharedDisk.includes(name)) return false;
     // Beside replicated or shared storage, a copy is probably a backup.
     return (
       role === 'cluster' || isDiskless || (role === 'store' && hasBareAddress && !managed.includes(name))
@@ -89,14 +91,16 @@ function gapOfSighting({ name, role, protocol, isFile, at }: Sighting): DataGap 
   }
 }
 
+const hasLunOnDisk = (configuration: Configuration): boolean =>
+  sourcesOf(configuration, 'verbatim').some(({ text }) => /^\s*(?:backing|direct)-store \/dev\//m.test(text));
+
 function servicesWithoutStorage(configuration: Configuration): Resource[] {
   const replicating = selfReplicating(configuration);
-  const hasLunOnDisk = sourcesOf(configuration, 'verbatim').some(({ text }) =>
-    /^\s*(?:backing|direct)-store \/dev\//m.test(text),
-  );
   return resourcesOf(configuration).filter(
     (each) =>
-      keepsData(each) !== 'no' && !replicating.includes(each) && !(kindOf(each) === 'target' && hasLunOnDisk),
+      keepsData(each) !== 'no' &&
+      !replicating.includes(each) &&
+      !(kindOf(each) === 'target' && hasLunOnDisk(configuration)),
   );
 }
 
@@ -118,12 +122,26 @@ function gapsOfExports(configuration: Configuration): DataGap[] {
   }));
 }
 
+/** The ports of the databases that each proxy is usually run for. */
+const proxiedPorts: Readonly<Record<string, readonly string[]>> = {
+  HAProxy: ['1433', '3306', '5432', '6379', '27017'],
+  PgBouncer: ['5432'],
+  ProxySQL: ['3306'],
+  MaxScale: ['3306'],
+};
+
+/** A proxy may listen on the port of the database behind it. That another program runs there explains nothing. */
+function isProxyFor({ role, name, ports }: Sighting, port: string): boolean {
+  return role === 'stateless' && (ports ?? proxiedPorts[name] ?? []).includes(port);
+}
+
 /** keepalived often moves only addresses. Its checks and scripts then show what answers there. */
 function gapsOfChecks({ configurations: [configuration], sightings }: OwnCluster): DataGap[] {
   const { programs, databasePorts } = checkedBy(configuration);
   const unknown = programs.filter(({ text }) => !isHarmless(text));
-  // A proxy may listen on the port of the database behind it.
-  const hasProxy = sightings.some(({ role }) => role === 'stateless');
+  const unexplainedPorts = databasePorts.filter(
+    ({ text }) => !sightings.some((each) => isProxyFor(each, text)),
+  );
   return [
     ...unknown.map(({ text, at }) => ({
       text: `keepalived watches ${text}. lab has found no storage for it, and cannot tell whether it keeps data`,
@@ -137,7 +155,7 @@ function gapsOfChecks({ configurations: [configuration], sightings }: OwnCluster
         at,
         remedy: addStorage,
       })),
-    ...(hasProxy ? [] : databasePorts).map(({ text, at }) => ({
+    ...unexplainedPorts.map(({ text, at }) => ({
       text: `keepalived watches port ${text}, which is usually that of a database or a file server, and lab has found no storage for it`,
       at,
       remedy: addStorage,

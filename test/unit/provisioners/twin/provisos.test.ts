@@ -438,7 +438,7 @@ describe('what the verdict of a twin rests on', function () {
     ],
     [
       'to keep the data of orders',
-      crm('/srv/data/mysql', '/var/db', filesOf('all-tgt')),
+      crm(' params datadir=/srv/data/mysql', '', filesOf('all-tgt')),
       quiet,
       { files: filesOf('all-tgt') },
     ],
