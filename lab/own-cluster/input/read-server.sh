@@ -1,6 +1,11 @@
 #!/bin/sh
 # Runs on a server of the user, in /, and only reads. Prints each file as NUL, kind, space, path, NUL and content.
-begin() { printf '\0%s %s\0' "$1" "$2"; }
+# For the files of a service, the kind is that service. Those that may not be read are left out.
+service=
+begin() {
+  if [ -n "$service" ] && [ "$1" = refused ]; then return; fi
+  printf '\0%s %s\0' "${service:-$1}" "$2"
+}
 
 # Packages install these files, whether they are used or not.
 is_example() {
@@ -101,7 +106,52 @@ for files in etc/ha.d/ha.cf etc/ha.d/haresources etc/corosync/corosync.conf var/
 done
 copy_all etc/drbd.conf drbd_includes 0 || exit
 copy_all etc/keepalived/keepalived.conf keepalived_includes 0 || exit
-if [ -f etc/keepalived/keepalived.conf ]; then copy etc/fstab; fi
+if [ -r etc/fstab ]; then copy etc/fstab; fi
+
+cib() { cat var/lib/pacemaker/cib/cib.xml var/lib/heartbeat/crm/cib.xml 2>/dev/null; }
+parameter() { cib | grep -o "<nvpair [^>]*>" | grep " name=\"$1\"" | sed -n 's/.* value="\/\([^" ]*\)".*/\1/p'; }
+# Prints the names of the agents, units and scripts that the cluster may start.
+started() (
+  set +f
+  cib | grep -o '<primitive [^>]*>' | sed -n 's/.* type="\([^"]*\)".*/\1/p'
+  cat etc/ha.d/haresources etc/keepalived/*.sh 2>/dev/null | sed 's/#.*//'
+)
+running() (set +f && cat proc/[0-9]*/comm 2>/dev/null | grep -v / | sort -u)
+
+mariadb_includes() { sed -n 's/^[[:space:]]*!include[[:space:]]\{1,\}//p; s/^[[:space:]]*!includedir[[:space:]]\{1,\}\([^[:space:]]*\).*/\1\/*.cnf/p'; }
+postgresql_includes() { sed -nE "s/^[[:space:]]*include(_if_exists)?[[:space:]=]+'([^']*)'.*/\2/p; s/^[[:space:]]*include_dir[[:space:]=]+'([^']*)'.*/\1\/*.conf/p"; }
+samba_includes() { sed -n 's/^[[:space:]]*include[[:space:]]*=[[:space:]]*//p'; }
+
+# Copies the files of the service $1 that match the patterns from $3 on, if the cluster or a process has a name that matches $2.
+copy_service() (
+  { started && running; } | grep -qwE "$2" || exit 0
+  service=$1
+  shift 2
+  for files in "$@"; do copy_all "$files" "${service}_includes" 0 || exit; done
+)
+
+# shellcheck disable=SC2046 # The paths contain no spaces.
+copy_service mariadb 'mysqld?|mariadbd?' etc/my.cnf etc/mysql/my.cnf $(parameter config | grep '\.cnf$') \
+  'etc/systemd/system/mysql*.service.d/*.conf' 'etc/systemd/system/mariadb.service.d/*.conf' || exit
+# shellcheck disable=SC2046
+copy_service postgresql 'pgsql|postgres(ql)?|postmaster' 'etc/postgresql/*/*/postgresql.conf' \
+  'var/lib/postgresql/*/*/postgresql*.conf' 'var/lib/pgsql/data/postgresql*.conf' 'var/lib/pgsql/*/data/postgresql*.conf' \
+  $(parameter pgdata | sed 's,$,/postgresql*.conf,') $(parameter config | grep 'postgresql[^/]*\.conf$') \
+  'etc/systemd/system/postgresql*.service.d/*.conf' || exit
+copy_service samba 'smbd?|samba' etc/samba/smb.conf || exit
+
+# An empty file stands for the link that enables a service of the cluster at boot.
+for link in $(set +f && echo etc/systemd/system/multi-user.target.wants/*.service); do
+  unit=$(basename "$link" .service)
+  case $unit in
+  mysql* | mariadb*) names='mysqld?|mariadb' ;;
+  postgresql*) names='pgsql|postgresql' ;;
+  nfs-server | nfs-kernel-server) names='nfs|nfsserver' ;;
+  apache2 | httpd) names='apache2?|httpd' ;;
+  *) names=$unit ;;
+  esac
+  if [ -L "$link" ] && started | grep -qwE -e "$names"; then begin file "$link"; fi
+done
 
 # Its target becomes the text of a file, because Windows lets few users make links.
 if [ -L var/lib/nfs ]; then
@@ -127,7 +177,7 @@ begin file packages.txt
 } 2>/dev/null
 
 # The names of the running programs show what answers at an address, e.g. a database. Their arguments are left out.
-programs=$(set +f && cat proc/[0-9]*/comm 2>/dev/null | grep -v / | sort -u)
+programs=$(running)
 if [ -n "$programs" ]; then
   begin file processes.txt
   printf '%s\n' "$programs"

@@ -3,6 +3,8 @@ import { HostError, InfrastructureError, UsageError, inQuotes } from '../../util
 import { guestProgram } from '../../util/programs/guest-program.ts';
 import { lastLines, runProgram } from '../../util/programs/run-program.ts';
 import { plainCommandOptions } from '../../util/programs/ssh-options.ts';
+import { mentionsIn, serviceFormats } from '../formats/service-formats.ts';
+import { linesOf, uncommented } from '../source.ts';
 import { kindOf } from './file-kinds.ts';
 import { maskFor } from './file-secrets.ts';
 
@@ -70,7 +72,8 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
   if (parts.pop()?.kind !== 'end' || !parts.every(hasSafePath))
     throw new InfrastructureError(`the output from ${destination} is incomplete or damaged`, 'try again');
   // The Map removes duplicates, because a file may be included twice.
-  const files = [...new Map(parts.map(({ path, text }) => [path, { file: path, text }])).values()];
+  const texts = new Map(parts.map(({ kind = '', path, text }) => [path, withoutUnreadLines(kind, text)]));
+  const files = [...texts].map(([file, text]) => ({ file, text }));
   const mask = maskFor(files);
   return files.map(({ file: path, text: original }) => {
     const text = mask({ file: path, kind: kindOf(path, original) ?? 'verbatim', text: original });
@@ -78,4 +81,22 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
     const replaced = text.split('\n').flatMap((line, n) => (line === lines[n] ? [] : n + 1));
     return { path, text, original, replaced };
   });
+}
+
+/** In the file of a service, blanks all lines that the audit does not read, because any may have a secret. */
+function withoutUnreadLines(kind: string, text: string): string {
+  const format = serviceFormats.find(({ service }) => service === kind);
+  if (format === undefined) return text;
+  const lines = linesOf({ file: '', text });
+  const read = new Set(format.parse(lines).map(({ at }) => at.line));
+  let continues = false;
+  const kept = lines.map((line) => {
+    const code = /^\s*;/.test(line.text) ? '' : uncommented(line.text).trimEnd();
+    const isHeading = /^\s*\[[^\]]*\]$/.test(code);
+    const isKept =
+      continues || isHeading || read.has(line.at.line) || mentionsIn({ ...line, text: code }).length > 0;
+    continues = isKept && code.endsWith('\\');
+    return isKept ? code : '';
+  });
+  return kept.join('\n');
 }

@@ -11,6 +11,7 @@ import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
 import { writeFiles } from '../../../lab/util/files/files.ts';
+import { filesIn } from '../../own-clusters/files.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 const server = {
@@ -109,6 +110,33 @@ describe('lab collect', () => {
       expect(stores.map(({ name, at }) => `${name} ${at.file}`)).to.deep.equal([
         'PostgreSQL one/processes.txt',
       ]);
+    }));
+
+  it('copies only the lines that the audit reads from the files of services in use', () =>
+    inFolder(async (folder) => {
+      const wants = 'etc/systemd/system/multi-user.target.wants';
+      await put(join(folder, 'server'), {
+        'etc/ha.d/haresources': 'one mysql\n',
+        'proc/7/comm': 'postgres\n',
+        'etc/mysql/my.cnf': '[mysqld]\nwsrep_sst_auth=a:hush\n!includedir /etc/mysql/conf.d/\n',
+        'etc/mysql/conf.d/a.cnf': '[mysqld]\n# hush\nsync_binlog=0 # hush\n',
+        'etc/postgresql/15/main/postgresql.conf': "archive_command = 'put hush'\ninclude 'more'\n",
+        'etc/postgresql/15/main/more': 'fsync = off\n',
+        'etc/samba/smb.conf': '[global]\n',
+        [`${wants}/README`]: '',
+      });
+      for (const unit of ['mariadb', 'cron'])
+        symlinkSync('/lib/a', join(folder, `server/${wants}/${unit}.service`));
+      const { code, stderr } = await collectIn(folder, ['one']);
+      expect(code, stderr).to.equal(0);
+      const copied = Object.entries(filesIn(join(folder, 'my-cluster/one')));
+      expect(Object.fromEntries(copied.filter(([file]) => /sql|samba|systemd/.test(file)))).to.deep.equal({
+        'etc/mysql/my.cnf': '[mysqld]\n\n!includedir /etc/mysql/conf.d/\n',
+        'etc/mysql/conf.d/a.cnf': '[mysqld]\n\nsync_binlog=0\n',
+        'etc/postgresql/15/main/postgresql.conf': "\ninclude 'more'\n",
+        'etc/postgresql/15/main/more': 'fsync = off\n',
+        [`${wants}/mariadb.service`]: '',
+      });
     }));
 
   it('lists the lines in which it replaced a secret', () =>
