@@ -39,9 +39,9 @@ describe('a cluster with keepalived', () => {
     });
 
   it('keeps the options in fstab', async () => {
-    const fstab = '/dev/drbd0 /srv/web/ xfs noatime,logbufs=8 0 0\n';
+    const fstab = '/dev/drbd0 /srv/web/ xfs noatime,logbufs=8,nofail 0 0\n';
     expect(await planOf({ ...start('-t ext4 /dev/drbd0 ', ''), fstab })).to.contain(
-      '/dev/drbd0 /srv/web xfs noatime,logbufs=8,noauto 0 0',
+      '/dev/drbd0 /srv/web xfs noatime,logbufs=8,nofail,noauto 0 0',
     );
     expect(await planOf({ ...start('-t ext4 ', ''), fstab })).to.contain('/srv/web xfs noauto 0 0');
   });
