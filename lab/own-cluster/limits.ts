@@ -25,3 +25,20 @@ export function ensureWithinLimit(file: string, found: number, what: keyof typeo
       'audit a copy with a part of the cluster',
     );
 }
+
+const maxBlanks = 10_000;
+const tooManyBlanks = new RegExp(String.raw`(?<!\s)\s{${maxBlanks + 1}}`);
+
+/**
+ * Many patterns take quadratic time on a run of blanks or empty lines.
+ * @throws UsageError if the text has a long one
+ */
+export function ensureFewBlanks(file: string, text: string): void {
+  const { index } = tooManyBlanks.exec(text) ?? {};
+  if (index === undefined) return;
+  const line = text.slice(0, index + 1).split('\n').length;
+  throw new UsageError(
+    `${file}:${line} has more than ${count(maxBlanks)} blanks or empty lines in a row`,
+    'remove them in a copy, and audit that',
+  );
+}

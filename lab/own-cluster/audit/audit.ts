@@ -1,5 +1,6 @@
 import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd/includes.ts';
+import { addressInUse } from './address-in-use.ts';
 import type { Answers } from './ask/answers.ts';
 import { copiedLater } from './copied-later.ts';
 import { missingParts, uncheckedData, unparsedParts } from './coverage.ts';
@@ -43,7 +44,7 @@ const rules: readonly Rule[] = [
   ...[forcedPromotion, stopKeepsDisk, promotesStaleData, copiedLater],
   ...[packagedBug, loopbackName],
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],
-  ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
+  ...[unknownNode, addressInUse, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
   ...[earlyAcknowledgement, asyncDatabases, brokenChains, oneReplica, hangingHandler],
   ...[lazyWrites, startsAtBoot, unguardedDisks, unmanagedExports],

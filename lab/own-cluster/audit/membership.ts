@@ -6,15 +6,11 @@ import { corosyncNodes, membersOn, isSameNode, clusterMembersOf, shortName } fro
 import { optionOf, placeText, firstLineOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import { distinctBy } from '../../util/distinct-by.ts';
-import { addressInUse } from './address-in-use.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
 const sameNamesRemedy = 'Use the names that uname -n prints, in all files.';
 
-/** Finds the names and addresses of nodes that do not fit the rest of the files. */
-export const unknownNode: Rule = (...given) => [unknownNames(...given), addressInUse(...given)].flat();
-
-const unknownNames: Rule = (configuration) => {
+export const unknownNode: Rule = (configuration) => {
   const { haresources = [] } = configuration;
   const memberNames = clusterMembersOf(configuration).map(({ name }) => name);
   // In a template, a node name may be a placeholder such as `{{ host }}`, which cannot be compared.

@@ -74,7 +74,7 @@ function namesSetIn(file: string, text: string): string[] {
 /** Returns the files of variables from which a template or a task gets a value. */
 export function usedVariableFiles(texts: Texts): Set<string> {
   const variables = variablesOf(texts);
-  const mentioned = new Set([...texts.values()].flatMap((text) => text?.match(/(?<=\{\{\s*)\w+/g) ?? []));
+  const mentioned = new Set([...texts.values()].flatMap((text) => text?.match(/\b(?<=\{\{\s*)\w+/g) ?? []));
   const isUsed = ([name, value]: [string, string]): boolean =>
     variables.get(name) === value && mentioned.has(topNameOf(name));
   const used = [...texts].filter(([file, text]) => rankOf(file) >= 0 && variablesIn(text).some(isUsed));

@@ -6,10 +6,15 @@ import { withPlainSpaces } from '../formats/keepalived/syntax.ts';
 import { joinKeepalived } from '../formats/keepalived/includes.ts';
 import { firstLineOf, unreadable, clusterKinds, type Source } from '../source.ts';
 import { byServer } from './choose-sources.ts';
-import { linesInOtherEncoding } from './other-encoding.ts';
+import {
+  hasOddCharacters,
+  linesInOtherEncoding,
+  linesWithOddCharacters,
+  withFirstLineOf,
+} from './other-encoding.ts';
 import { compareSecrets } from './compare-secrets.ts';
 import type { ComparedSecret, OwnCluster } from '../cluster.ts';
-import { ensureWithinLimit } from '../limits.ts';
+import { ensureFewBlanks, ensureWithinLimit } from '../limits.ts';
 import { checkpoint } from '../../util/time/checkpoint.ts';
 import { entriesOf, hasMoreFilesThan } from './entries.ts';
 import {
@@ -59,11 +64,12 @@ const targetOf = (file: string, link: string): string => posix.join(posix.dirnam
  * @throws UsageError if there are no configuration files, or too many files
  */
 export async function collect(path: string, signal?: AbortSignal): Promise<Collected> {
-  const { texts, links } = await readTexts(path, signal);
+  const { texts, links, originals } = await readTexts(path, signal);
   for (const [file, text = ''] of texts) ensureFewLines(file, text);
   const folder: Folder = {
     texts,
     links,
+    originals,
     isReport: [...texts.keys()].some((file) => reportPath.test(file)),
     variables: variablesOf(texts),
     variableFiles: usedVariableFiles(texts),
@@ -109,7 +115,11 @@ export async function collect(path: string, signal?: AbortSignal): Promise<Colle
     at: firstLineOf(file),
     remedy: "Review this file yourself. To test the running cluster, use 'lab measure'.",
   }));
-  const unchecked = [...reactorGaps, ...linesInOtherEncoding(collected.sources, texts), ...gaps];
+  const ofCharacters = [
+    ...linesInOtherEncoding(collected.sources, texts),
+    ...linesWithOddCharacters(collected.sources, originals),
+  ];
+  const unchecked = [...reactorGaps, ...ofCharacters, ...gaps];
   const others = collected.others.filter(({ file }) => !gaps.some(({ at }) => at.file === file));
   return { ...collected, ...scripts, others, unchecked, secrets: comparedSecrets(collected.sources, texts) };
 }
@@ -222,14 +232,21 @@ function comparedSecrets(sources: Source[], texts: Texts['texts']): ComparedSecr
 }
 
 /** Returns a file as a source. For a script, also returns the files that it writes. */
-function sourcesIn(file: string, written: string, { variables, referenced, mask }: Folder): Source[] {
+function sourcesIn(file: string, written: string, folder: Folder): Source[] {
+  const { variables, referenced, mask, originals } = folder;
   const isTasks = isTaskFile(file, written);
   const text =
     isTasks || file.endsWith('.j2')
       ? filledIn(isTasks ? scriptOfTasks(written, variables) : written, variables)
       : written;
   if (referenced.has(posix.basename(file)) && kindByPath(file) === undefined)
-    return [{ file, kind: 'verbatim', text: mask({ file, kind: 'verbatim', text }) }];
+    return [
+      {
+        file,
+        kind: 'verbatim',
+        text: withFirstLineOf(originals.get(file), mask({ file, kind: 'verbatim', text })),
+      },
+    ];
   if (isNeverConfiguration(file) || isNotesFile(file, written)) return [];
   const parts = kindOf(file, '') === 'verbatim' ? [{ text }] : partsOf(text);
   const maskWritten = withoutSecretsOfScript(text);
@@ -248,11 +265,12 @@ function sourcesIn(file: string, written: string, { variables, referenced, mask 
   });
 }
 
-/** Reads the texts and symbolic links below a path. The text of a file that was not opened is undefined. */
-async function readTexts(
-  path: string,
-  signal: AbortSignal | undefined,
-): Promise<{ texts: Map<string, string | undefined>; links: Map<string, string> }> {
+/**
+ * Reads the texts and symbolic links below a path. The text of a file that was not opened is undefined.
+ * `originals` has the files with odd characters, before those are replaced.
+ */
+async function readTexts(path: string, signal: AbortSignal | undefined) {
+  const originals = new Map<string, string>();
   const texts = new Map<string, string | undefined>();
   const links = new Map<string, string>();
   let totalBytes = 0;
@@ -272,7 +290,8 @@ async function readTexts(
     const content = isCandidate(file) && !isLarge ? await read?.() : undefined;
     totalBytes += content?.length ?? 0;
     if (texts.size >= limits.files || totalBytes > limits.totalMib * mib) throw tooMuch;
-    texts.set(file, content === undefined ? undefined : decoded(content));
+    texts.set(file, content === undefined ? undefined : decoded(file, content));
+    if (content !== undefined && hasOddCharacters(content)) originals.set(file, content.toString());
     if (link !== undefined) links.set(file, link);
   }
   // Treat a file that holds only a path as a link. `lab collect` stores links this way, as do Git and unzip
@@ -280,10 +299,12 @@ async function readTexts(
   for (const [file, text = ''] of texts)
     if (nfsStatePath.test(file) ? text !== '' : /^\S*\/\S+$/.test(text) && texts.has(targetOf(file, text)))
       links.set(file, text.trim());
-  return { texts, links };
+  return { texts, links, originals };
 }
 
 /** Decodes a file, and replaces the no-break spaces of text that was copied from a web page. */
-function decoded(bytes: Buffer): string {
-  return withPlainSpaces(decodeText(bytes));
+function decoded(file: string, bytes: Buffer): string {
+  const text = decodeText(bytes);
+  if (isText(text)) ensureFewBlanks(file, text);
+  return withPlainSpaces(text);
 }

@@ -57,6 +57,7 @@ const neverFailing: Record<string, Files> = {
   'never calls its function': sh(`up() { ${probe} || exit 1; }`, 'echo up'),
   'is empty': sh('# to do'),
   'tests the exit code of echo': sh(probe, 'echo checked', 'if [ $? -ne 0 ]; then exit 1; fi'),
+  'has DOS line endings': withText(`#!/bin/sh\r\n${probe}\r\n`),
   'is true': checking('/bin/true'),
   'ignores the failure in a shell': checking("/bin/sh -c 'pgrep -x haproxy; exit 0'"),
 };
@@ -86,6 +87,8 @@ const unknown: Record<string, Files> = {
   'a sleep beyond its timeout': sh('sleep 5', probe),
   'two units, of which one is enough': sh('systemctl is-active -q haproxy nginx'),
   'a variable without a value': sh('pgrep -x $SERVCE'),
+  'a byte-order mark': withText(`\ufeff#!/bin/sh\n${probe}\n`),
+  'DOS line endings for bash': withText(`#!/bin/sh\r\n${probe}\r\n`, `/bin/bash ${path}`),
   'a trap': sh("trap 'exit 0' EXIT", probe),
   'a syntax error': sh(`if ${probe}; then exit 0; else exit 1`),
   'a signal from another user': checking('killall -0 haproxy', block('global_defs', 'script_user nobody')),
@@ -143,6 +146,10 @@ describe('a check of keepalived', function () {
     expect(await rowsOf(sh(probe))).to.include(`assuming: keepalived may execute ${path}`);
   });
 
+  it('is not checked if only a later line has a DOS line ending', async () => {
+    expect(verdictsAmong(await findingsOf(sh(`${probe}\r`)))).to.deep.equal(['not-checked web.sh:2']);
+  });
+
   it('is like a notify script in that it needs a #! line', async () => {
     const files = {
       ...pair((priority) =>
@@ -151,5 +158,7 @@ describe('a check of keepalived', function () {
       'up.sh': 'systemctl start haproxy\n',
     };
     expect(verdictsAmong(await findingsOf(files))).to.deep.equal(['not-checked up.sh:1']);
+    const fromWindows = { ...files, 'up.sh': '#!/bin/sh\r\nsystemctl start haproxy\r\n' };
+    expect(verdictsAmong(await findingsOf(fromWindows))).to.deep.equal(['script-not-run! up.sh:1']);
   });
 });

@@ -49,3 +49,30 @@ describe("a cluster's file with a character beyond ASCII", () => {
     });
   }
 });
+
+describe("a cluster's file with an invisible character", () => {
+  const placesIn = async (file: string, text: string) =>
+    (await uncheckedIn(file, Buffer.from(text))).map((each) => each.split(' ')[0]);
+
+  for (const [file, text] of [
+    ['data.res', 'resource r0 {\n\u00a0\u00a0protocol C;\n}\n'],
+    ['corosync.conf', 'totem {\n\u2003token: 3000\n}\n'],
+    ['ha.cf', 'node a b\nbcast\u200b eth0\n'],
+    ['setup.sh', '#!/bin/sh\npcs resource create a\u00a0Dummy\n'],
+  ] as const)
+    it(`is not checked if that is in a line of ${file}`, async () => {
+      expect(await placesIn(file, text)).to.deep.equal([`${file}:2`]);
+    });
+
+  it('is read completely if that is in a comment, or marks the order of bytes', async () => {
+    expect(await placesIn('ha.cf', '\ufeffnode a b # two\u00a0nodes\r\n')).to.deep.equal([]);
+  });
+
+  for (const blank of [' ', '\n'])
+    it(`is refused with a long run of ${JSON.stringify(blank)}`, async () => {
+      const result = await placesIn('corosync.conf', `totem {\n}${blank.repeat(10_001)}# end\n`).catch(
+        String,
+      );
+      expect(result).to.contain('more than 10,000 blanks');
+    });
+});
