@@ -200,8 +200,12 @@ function addResource(text: string, { resource, neighbour, position }: ResourceEd
   const definition = primitiveClauses(resource).join(` \\\n${continuationIndent(text)}`);
   const placed = position === undefined ? [] : (placeMember(text, resource.id, position) ?? []);
   // As a command, a group can only name resources that exist.
-  if (beside !== undefined && (group === undefined || beside.keyword.from < group.keyword.from))
-    return [statementBelow(text, beside, definition), ...placed];
+  if (beside !== undefined && (group === undefined || beside.keyword.from < group.keyword.from)) {
+    // A patch shows the line after a change, and must not show a comment.
+    const isAboveComment = /^.*\n[ \t]*#/.test(text.slice(lastOf(beside).to));
+    const above = insert(beside.keyword.from, `${definition}\n${beside.prefix}`);
+    return [isAboveComment ? above : statementBelow(text, beside, definition), ...placed];
+  }
   return group && [insert(group.keyword.from, `${definition}\n${group.prefix}`), ...placed];
 }
 
