@@ -137,7 +137,7 @@ export const resourcesFindings = {
     reason:
       'The service stays down until an operator steps in. With Pacemaker, the usual causes are a ban that ' +
       'a manual move has left, maintenance mode, and a node in standby. With keepalived, they are a check ' +
-      'that is ignored or always fails, and a weight that cannot move the address.',
+      'that is ignored, always fails or cannot fail, and a weight that cannot move the address.',
     remedy:
       "Remove the cause that the finding names. With Pacemaker, 'crm_simulate --show-scores' shows where " +
       'a resource may run.',
