@@ -21,6 +21,8 @@ export interface PackagedBug {
   flaw: string;
   consequence: string;
   remedy: string;
+  /** Returns another remedy, if the usual one would harm this cluster. */
+  remedyFor?: (configuration: Configuration) => string | undefined;
   /** True if no client is ever served. */
   isFatal: boolean;
   /** Returns the line that makes the cluster meet the bug, if any. */
@@ -37,6 +39,14 @@ export function packaged(configuration: Configuration, type: string): Resource[]
 
 const nfsWithSharedState = (configuration: Configuration): Resource | undefined =>
   packaged(configuration, 'nfsserver').find(({ params }) => valueOf(params, 'nfs_shared_infodir'));
+
+/** Returns true if a resource would fail once the init script of NFS is no longer executable. */
+export function usesNfsInitScript(configuration: Configuration): boolean {
+  return resourcesOf(configuration).some(
+    ({ agent, params }) =>
+      valueOf(params, 'nfs_init_script') !== undefined || /^(?:lsb|service):nfs-kernel-server$/.test(agent),
+  );
+}
 
 export const usePortblockCopy =
   "Use ocf:lab:portblock, the corrected copy that docs/guides/portblock.md describes; 'lab plan pacemaker-nfs' prints the command that installs it.";
@@ -93,9 +103,16 @@ export const packagedBugs = {
     flaw: 'prefers an init script that does not stop nfsdcld',
     consequence: cannotMove,
     remedy:
-      "In maintenance mode, run 'chmod 644 /etc/init.d/nfs-kernel-server' on every server, so that the agent uses systemd. " +
-      "Before you leave that mode, end rpc.statd on the active server, and run 'systemctl start --job-mode=ignore-dependencies rpc-statd' there. " +
-      'Otherwise that server is fenced.',
+      "Every plan of 'lab tune' corrects this, and asks the cluster first. A mistake gets the active server fenced. " +
+      "By hand, do it only if 'cibadmin --query' shows neither nfs_init_script nor nfs-kernel-server. " +
+      "In maintenance mode, run 'chmod 644 /etc/init.d/nfs-kernel-server' on every server. " +
+      "On the active one, end rpc.statd, and run 'systemctl start --job-mode=ignore-dependencies rpc-statd'. " +
+      "Leave that mode only if 'crm_resource --force-check --resource <name>' succeeds there; otherwise first restore the mode 755.",
+    remedyFor: (configuration) =>
+      usesNfsInitScript(configuration)
+        ? 'A resource names an init script of NFS, so the script must stay executable, or the active server is fenced. ' +
+          "Remove nfs_init_script, or that resource, first. That restarts NFS, after which nfsdcld can flood the log until it is stopped; lab has not tried it. 'lab tune' can then correct the agent."
+        : undefined,
     isFatal: false,
     placeIn: (configuration) => nfsWithSharedState(configuration)?.at,
   },

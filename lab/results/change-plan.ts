@@ -22,8 +22,12 @@ export const OperatorStep = z.strictObject({
   restarts: z.string().nullable(),
   /** The reason for a step, or what to do if a condition is not met. */
   why: z.string().optional(),
-  /** Why the twin cannot run it as it is printed; null if it can. */
+  /** Why the twin cannot show that it works as it is printed; null if it can. */
   untried: z.string().nullable(),
+  /** The rehearsal runs this untried step all the same, with what the twin has instead. */
+  runsOnTwin: z.literal(true).optional(),
+  /** If this check fails, the script only warns, or asks on a terminal whether to go on. */
+  ifNot: z.enum(['warn', 'ask']).optional(),
 });
 export type OperatorStep = z.infer<typeof OperatorStep>;
 
@@ -54,6 +58,8 @@ export const ChangePlan = z.strictObject({
   undo: z.strictObject({ needs: z.array(OperatorStep), commands: z.array(OperatorStep) }),
   /** What opens the port of the service if a stage can neither be finished nor undone. */
   rescue: z.array(OperatorStep),
+  /** The shell functions that the commands call. */
+  functions: z.string().optional(),
 });
 export type ChangePlan = z.infer<typeof ChangePlan>;
 
@@ -81,15 +87,19 @@ export function isTried({ untried }: OperatorStep): boolean {
   return untried === null;
 }
 
+export function isRehearsed(step: OperatorStep): boolean {
+  return isTried(step) || step.runsOnTwin === true;
+}
+
 /** Returns the part of a plan that the twin can run as it is printed. */
-export function triedPartOf(plan: ChangePlan): ChangePlan {
-  const commands = plan.commands.filter(isTried);
+export function rehearsedPartOf(plan: ChangePlan): ChangePlan {
+  const commands = plan.commands.filter(isRehearsed);
   return {
     ...plan,
     stages: plan.stages.filter(({ number }) => ofStage(commands, number).length > 0),
-    needs: plan.needs.filter(isTried),
+    needs: plan.needs.filter(isRehearsed),
     commands,
-    undo: { needs: plan.undo.needs.filter(isTried), commands: plan.undo.commands.filter(isTried) },
+    undo: { needs: plan.undo.needs.filter(isRehearsed), commands: plan.undo.commands.filter(isRehearsed) },
   };
 }
 

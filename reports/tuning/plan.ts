@@ -1,6 +1,7 @@
 // The change plan of a tuning, to be carried out with its scripts or from a printout.
 import {
   activeServer,
+  isRehearsed,
   isTried,
   ofStage,
   restartedIn,
@@ -42,6 +43,8 @@ export function planSections(tuning: Tuning): Content {
       section('Conditions of every stage', conditions(ofStage(plan.needs, 0)), { id: 'needs' }),
       plan.stages.map((stage) => stageSection(plan, stage, rehearsal)),
       plan.stages.toReversed().map((stage) => undoSection(plan, stage, rehearsal)),
+      plan.functions !== undefined &&
+        section('Functions that the commands call', commandListing(plan.functions), { id: 'functions' }),
     ]),
   ];
 }
@@ -60,7 +63,7 @@ export function untriedPlan({ stages, commands }: ChangePlan): Content {
   );
 }
 
-function costText(costs: readonly StageCost[] | undefined, number: number): string {
+export function costText(costs: readonly StageCost[] | undefined, number: number): string {
   const cost = costs?.find(({ stage }) => stage === number);
   if (cost === undefined) return 'not measured';
   const locks = { kept: ['locks kept'], lost: ['locks lost'], untested: [] }[cost.locks];
@@ -89,15 +92,14 @@ function rehearsalText({ commands }: ChangePlan, rehearsal: Rehearsal | null): T
   if (rehearsal === null) return styled('bad', `No step of this plan has been tried. ${reasons}`);
   const hasFailedOver =
     rehearsal.undo?.checks.some(({ name, verdict }) => name === 'plan-works' && verdict === 'pass') === true;
+  const leftOut = untried.filter((step) => !isRehearsed(step));
   const rehearsed =
-    untried.length === 0
+    leftOut.length === 0
       ? 'The twin has run this plan while its clients wrote. It then had the changes of the patch, and ran as it does after a reboot.'
-      : styled(
-          'bad',
-          `The twin has run this plan without ${counted(untried.length, 'step')}, marked as untried. ${reasons}`,
-        );
+      : styled('bad', `The twin has run this plan without ${counted(leftOut.length, 'step')}.`);
   return [
     rehearsed,
+    untried.length > 0 && styled('bad', ` Marked as untried: ${counted(untried.length, 'step')}. ${reasons}`),
     ` The undo restored its files and settings${hasFailedOver ? ', and it still failed over' : ''}. `,
     only('page', runLinks(rehearsal)),
   ];
@@ -112,7 +114,7 @@ function runLinks({ apply, reboot, undo }: Rehearsal): Text {
   ];
 }
 
-function howToRun({ servers, stages, address, commands }: ChangePlan): Content {
+function howToRun({ servers, stages, address, commands, functions }: ChangePlan): Content {
   const calls = [
     ['sh apply.sh', 'only checks the conditions'],
     ...stages.map(({ number }) => [`sh apply.sh ${number}`, `makes stage ${number}`]),
@@ -130,11 +132,12 @@ function howToRun({ servers, stages, address, commands }: ChangePlan): Content {
     listing('command', calls),
     list(
       [
-        'A stage refuses to begin unless its conditions are met. You may wait for days between two stages.',
+        'A stage refuses to begin or continue unless its conditions are met. You may wait for days between two stages.',
         'If a step fails, the script undoes the stage. If that fails too, or a connection breaks, it says what to run next.',
         [
           'By hand, run each block as root in ',
           code('sh -e'),
+          functions !== undefined && [', after ', link('#functions', 'the functions')],
           '. Run the check of a step first, and skip the step if it succeeds. Afterwards it must succeed. If it does not, go to the undo of the stage.',
         ],
         hasRoles && [
@@ -167,12 +170,13 @@ function conditions(needs: readonly OperatorStep[]): Content {
 }
 
 function stepHead(step: OperatorStep, index: number, prefix?: string): Text {
-  const { title, on, why, restarts } = step;
+  const { title, on, why, restarts, ifNot } = step;
   return [
     strong([only('page', '☐ '), `${stepNumber(step, index, prefix)} ${title}`]),
     `, on ${on}.`,
     why && ` ${why}`,
     restarts !== null && styled('bad', ` This restarts ${restarts}.`),
+    ifNot !== undefined && ' If this fails, read its output; you may still go on.',
     untriedMark(step),
   ];
 }
@@ -226,11 +230,7 @@ function undoSection(plan: ChangePlan, { number }: PlanStage, rehearsal: Rehears
     conditions(ofStage(plan.undo.needs, number)),
     stepBlocks(plan, steps, 'U'),
     rescue.length > 0 && [
-      paragraph(
-        strong(
-          'If the undo fails too, run this, remove the cause, and begin the undo again. The rehearsal has not needed it.',
-        ),
-      ),
+      paragraph(strong('If the undo fails too, run this, remove the cause, and begin the undo again.')),
       stepBlocks(plan, rescue, 'R'),
     ],
   ];

@@ -1,4 +1,4 @@
-// The packages of a release of Debian that its resource agents need, unpacked in lab's cache.
+// The packages of a release of Debian that Pacemaker and its resource agents need, unpacked in lab's cache.
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -16,8 +16,8 @@ export type Suite = 'bookworm' | 'trixie' | 'sid';
 
 const options = [
   '--variant=extract',
-  '--include=resource-agents,drbd-utils,pacemaker-cli-utils,iptables,nftables,iproute2',
-  '--include=bash,dash,coreutils,util-linux,grep,sed,mawk,hostname,debianutils,libc-bin,netbase',
+  '--include=resource-agents,drbd-utils,pacemaker,pacemaker-cli-utils,corosync,iptables,nftables,iproute2',
+  '--include=bash,dash,coreutils,util-linux,grep,sed,mawk,hostname,debianutils,libc-bin,netbase,procps',
 ];
 /** etc/apt has this host's credentials. */
 const tarSelection =

@@ -77,13 +77,12 @@ async function meaningOf(files: Files): Promise<unknown> {
 }
 
 /** Runs Pacemaker's commands among these steps. The check of each must fail before it, and succeed afterwards. */
-async function simulated(configuration: Element | undefined, steps: readonly OperatorStep[]) {
-  // The simulated cluster has no daemons to wait for, or to clean up.
+async function simulated(configuration: Element | undefined, steps: readonly OperatorStep[], functions = '') {
+  // The simulated cluster has no daemons that could refresh a resource.
   const commands = steps
-    .filter(({ command }) => /^(?:crm|pcs|cibadmin)/.test(command) && !/--refresh|--cleanup/.test(command))
+    .filter(({ command }) => /^(?:crm|pcs|cibadmin)/.test(command) && !command.includes('--refresh'))
     .map(({ command, check }) => {
-      const [isDone] = (check ?? '').split(' &&\n');
-      return `! { ${isDone}; } || exit 1\n${command.replace('crm_resource --wait', '')}\n${isDone}`;
+      return `${functions}\n! { ${check}; } || exit 1\n${command}\n${check}`;
     });
   const request = { configuration: xmlOf(configuration ?? expect.fail('no CIB')), commands };
   const output = await inSandbox(
@@ -105,9 +104,9 @@ async function expectCommandsMatch(files: Files, changes: FileChange[]): Promise
     .toReversed()
     .flatMap(({ number }) => ownSteps(ofStage(plan.undo.commands, number)));
   const configuration = patch.cluster.configurations[0].cib?.configuration;
-  const { stopped, meaning } = await simulated(configuration, commands);
+  const { stopped, meaning } = await simulated(configuration, commands, plan.functions);
   expect(meaning).to.deep.equal(await meaningOf(patch.files));
-  expect((await simulated(configuration, [...commands, ...undo])).meaning).to.deep.equal(
+  expect((await simulated(configuration, [...commands, ...undo], plan.functions)).meaning).to.deep.equal(
     await meaningOf(files),
   );
   const announced = new Set(

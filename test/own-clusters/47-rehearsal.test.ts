@@ -134,9 +134,9 @@ describe('a change plan with a planted flaw [long]', function () {
       'first: 0, false 0',
       'again: 0, false 0',
       'step fails: 2, false 0',
-      'undo fails: 3, true 0',
+      'undo fails: 3, TruE 0',
       'undo by hand: 0, false 0',
-      'connection breaks: 3, true 0',
+      'connection breaks: 3, TruE 0',
       'continued: 0, false 0',
     ]);
     for (const name of ['undo fails', 'connection breaks'])

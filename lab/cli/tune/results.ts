@@ -2,6 +2,7 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { renderCandidate } from '../../../reports/tuning/candidate.ts';
 import { renderTuning, renderTuningHtml } from '../../../reports/tuning/document.ts';
+import { costText } from '../../../reports/tuning/plan.ts';
 import { runnablePlan, type Tuning, type TuningCandidate } from '../../results/tuning.ts';
 import { UsageError } from '../../util/errors.ts';
 import { readJson } from '../../util/input/strict-schema.ts';
@@ -10,7 +11,7 @@ import { replaceFile } from '../../util/files/files.ts';
 import { layoutOf, print, printColoured, printJson } from '../output.ts';
 import { displayPath } from '../results/print-run.ts';
 import { StoredTuning } from '../../store/migrations/older-tuning.ts';
-import { scriptsOf } from '../../own-cluster/change-plan/scripts.ts';
+import { scriptsOf, type CostOf } from '../../own-cluster/change-plan/scripts.ts';
 import { withHomeLink } from '../../store/home-link.ts';
 
 const tuningFile = 'tuning.json';
@@ -20,7 +21,9 @@ export async function saveTuning(tuning: Tuning, folder: string): Promise<void> 
   const diff = tuning.instructions?.diff ?? '';
   if (diff !== '') await replaceFile(join(folder, patchFile), diff);
   const plan = runnablePlan(tuning);
-  for (const [name, text] of plan === undefined ? [] : Object.entries(scriptsOf(plan)))
+  const { costs, undoCosts } = tuning.rehearsal ?? {};
+  const costOf: CostOf = (script, stage) => costText(script === 'apply.sh' ? costs : undoCosts, stage);
+  for (const [name, text] of plan === undefined ? [] : Object.entries(scriptsOf(plan, costOf)))
     await replaceFile(join(folder, name), text);
   await replaceFile(join(folder, tuningFile), `${JSON.stringify(tuning, null, 2)}\n`);
 }

@@ -1,4 +1,5 @@
 // The way from the unchanged twin to a variant: the change plan, and the scenarios that rehearse it.
+import { systems } from '../../../provisioners/twin/basics/system.ts';
 import { serversOf } from '../../../provisioners/twin/layout/servers.ts';
 import { cibFile } from '../../../provisioners/twin/pacemaker/load-cib.ts';
 import { rehearsalScenarios } from '../../../scenarios/parts/rehearsal/scenarios.ts';
@@ -11,7 +12,7 @@ import { differenceOf, stateCommand, stateOfFiles } from '../../own-cluster/chan
 import type { OwnCluster } from '../../own-cluster/cluster.ts';
 import type { Edit } from '../../own-cluster/formats/edit.ts';
 import { firstLineOf } from '../../own-cluster/source.ts';
-import { isTried, restartedIn, triedPartOf, type ChangePlan } from '../../results/change-plan.ts';
+import { isRehearsed, rehearsedPartOf, restartedIn, type ChangePlan } from '../../results/change-plan.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 
 type Twin = Pick<LabSpec, 'stack' | 'settings'>;
@@ -52,7 +53,12 @@ export function changePlanOf(cluster: OwnCluster, edits: readonly Edit[][], twin
     };
   };
   const servers = [planned(first, 0), ...others.map((server, n) => planned(server, n + 1))] as const;
-  return planOf(servers, twin.stack.service().address);
+  const { stack, settings } = twin;
+  const system = Object.values(systems).find(
+    ({ platform }) => platform.name === stack.platform(settings).name,
+  );
+  const standIns = stack.twin?.(settings).standIns ?? [];
+  return planOf(servers, stack.service().address, { release: system?.release, standIns });
 }
 
 /** Returns undefined if the twin can run nothing of the plan. */
@@ -62,9 +68,9 @@ export function routeOf(
   spec: LabSpec,
   patched: Twin,
 ): Route | undefined {
-  const tried = triedPartOf(plan);
+  const tried = rehearsedPartOf(plan);
   if (tried.stages.length === 0) return undefined;
-  const isWhole = plan.commands.every(isTried);
+  const isWhole = plan.commands.every(isRehearsed);
   const servers = serversIn(cluster).map(({ node, host }) => ({ node, host }));
   const stateOn = (twin: Twin, node: string): string[] =>
     stateOfFiles(filesOn(twin, node), filesOn(twin).get(cibFile));

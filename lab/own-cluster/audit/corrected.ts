@@ -25,7 +25,7 @@ const correctedBugs = (configuration: Configuration): AuditFinding[] =>
         ? `${versions ? 'With your versions' : 'On your release of Debian'}, ${part} ${flaw}.`
         : `If your servers run ${system}, ${part} ${flaw}.`,
       consequence: isSure ? consequence : `${consequence} ${hiddenByTwin}`,
-      remedy,
+      remedy: bug.remedyFor?.(configuration) ?? remedy,
       isNotReproducedByTwin: !isSure,
     });
   });

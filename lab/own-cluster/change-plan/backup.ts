@@ -6,60 +6,56 @@ import { anyOf, type Step } from './part.ts';
 /** A server may be fenced soon. This leaves the disks of the service alone, unless sync is too old for that. */
 const flush = 'sync -f /etc /usr /var 2>/dev/null || sync';
 
-const wordsOf = (files: readonly string[]): string => files.map(shellQuote).join(' ');
+/** Returns the call of a function of functions/files.sh. */
+const callOf = (name: string, backup: string, files: readonly string[]): string =>
+  [name, backup, ...files.map(shellQuote)].join(' ');
+
+export const hasBegun = (backup: string): string => `has_begun ${backup}`;
 
 /** @param further commands that save more in the folder */
 export function backupStep({ on, backup, files }: PlanStage, further: readonly string[]): Step {
-  const copyFiles = [
-    `for file in ${wordsOf(files)}; do`,
-    '  [ -e "$file" ] || continue',
-    `  mkdir -p "$(dirname "${backup}$file")"`,
-    `  cp -pL "$file" "${backup}$file"`,
-    'done',
-  ];
   return {
     title: 'Make a backup',
     on,
-    command: [
-      `mkdir -p -m 700 ${backup}`,
-      ...(files.length === 0 ? [] : copyFiles),
-      ...further,
-      `touch ${backup}/saved`,
-    ].join('\n'),
-    check: `test -e ${backup}/saved`,
+    command: [callOf('back_up', backup, files), ...further, `touch ${backup}/saved`].join('\n'),
+    check: hasBegun(backup),
   };
 }
 
-/** The checksums let the undo notice what others have changed since. */
 export function doneStep({ on, backup, files }: PlanStage): Step {
-  const sums = [
-    `for file in ${wordsOf(files)}; do`,
-    '  [ ! -e "$file" ] || sha256sum "$file"',
-    `done >${backup}/sums`,
-  ];
   return {
     title: 'Note that the stage is done',
     on,
-    command: [...(files.length === 0 ? [] : sums), `touch ${backup}/done`, flush].join('\n'),
+    command: [callOf('note_files', backup, files), `touch ${backup}/done`, flush].join('\n'),
     check: `test -e ${backup}/done`,
   };
 }
 
-export function unchangedSince({ on, backup }: PlanStage): Step {
+/** It holds before the stage, and wherever the stage or its undo has stopped. */
+export function filesAreOurs({ on, backup }: PlanStage, files: readonly string[]): Step {
   return {
-    title: 'The files are as the stage has left them',
+    title: 'Nobody else has changed the files of the stage since it began',
     on,
-    command: `test ! -s ${backup}/sums || sha256sum --quiet -c ${backup}/sums`,
-    why: `The undo would discard that later change. Take it back first, or delete its line in ${backup}/sums to discard it.`,
+    command: callOf('are_ours', backup, files),
+    why: `The undo would discard that later change. Save it, and copy the file back from ${backup}.`,
   };
+}
+
+/** Limits a condition to the time before the stage edits these files. From then on, `filesAreOurs` takes its place. */
+export function untilEdited<Need extends { command: string }>(
+  backup: string,
+  files: readonly string[],
+  need: Need,
+): Need {
+  return { ...need, command: anyOf(callOf('are_edited', backup, files), need.command) };
 }
 
 export function notDoneStep({ on, backup }: PlanStage): Step {
   return {
     title: 'Note that the stage is being undone',
     on,
-    command: `rm -f ${backup}/done ${backup}/sums`,
-    check: `test ! -e ${backup}/done && test ! -e ${backup}/sums`,
+    command: `rm -f ${backup}/done`,
+    check: `test ! -e ${backup}/done`,
   };
 }
 
@@ -68,32 +64,16 @@ export function setAsideStep({ on, backup }: PlanStage): Step {
   return {
     title: 'Set the backup aside',
     on,
-    command: `mv ${backup} "${backup}.undone-$(date +%s)"\n${flush}`,
+    command: `mv -T ${backup} "$(mktemp -d "${backup}.undone-$(date +%s)-XXX")"\n${flush}`,
     check: `test ! -e ${backup}`,
   };
 }
 
-/** Puts files back as they were, and removes those that did not exist. A program may be running from one. */
 export function restoreStep(backup: string, files: readonly string[], on = everyServer): Step {
-  const facts = (file: string): string => `"$(stat -Lc %a:%u:%g ${file} && cksum <${file})"`;
-  const isRestored = [
-    `(for file in ${wordsOf(files)}; do`,
-    `  test ${facts('"$file"')} = ${facts(`"${backup}$file"`)} || exit 1`,
-    'done) 2>/dev/null',
-  ];
   return {
     title: `Restore ${files.length > 2 ? `${files.length} files` : files.join(' and ')}`,
     on,
-    command: [
-      `test -e ${backup}/saved`,
-      `for file in ${wordsOf(files)}; do`,
-      `  if [ -e "${backup}$file" ]; then`,
-      '    real=$(readlink -f "$file")',
-      `    cp -p "${backup}$file" "$real.lab"`,
-      '    mv "$real.lab" "$real"',
-      '  else rm -f "$file"; fi',
-      'done',
-    ].join('\n'),
-    check: anyOf(`test ! -e ${backup}/saved`, isRestored.join('\n')),
+    command: callOf('restore', backup, files),
+    check: callOf('are_original', backup, files),
   };
 }

@@ -10,7 +10,7 @@ import { corosyncOf } from '../nodes.ts';
 import { valuesOf } from '../patch/edits/tunables.ts';
 import { valueOf } from '../source.ts';
 import { corosyncConf, filePart, withActivation } from './file-part.ts';
-import { allOf, anyOf, type Part, type Site, type Step } from './part.ts';
+import { allOf, anyOf, hasPrograms, type Part, type Site, type Step } from './part.ts';
 
 const timers = ['token', 'consensus', 'token_coefficient'];
 
@@ -18,10 +18,8 @@ const timers = ['token', 'consensus', 'token_coefficient'];
 const optionEdits = (edits: readonly Edit[]): CorosyncEdit[] =>
   editsOfKind(edits, 'corosync').filter(({ name }) => name !== 'config_version');
 
-const runningValue = (key: string): string =>
-  `$(corosync-cmapctl -g ${key} 2>/dev/null | sed -n 's/.* = //p')`;
-const runningVersion = runningValue('totem.config_version');
-const versionInFile = String.raw`$(sed -n 's/^\s*config_version:\s*\([0-9]*\).*/\1/p' ${corosyncConf})`;
+const runningValue = (key: string): string => `$(running_option ${key})`;
+const versionInFile = `$(config_version_in ${corosyncConf})`;
 
 export function corosyncParts(site: Site): Part[] {
   const { configuration } = site;
@@ -30,20 +28,34 @@ export function corosyncParts(site: Site): Part[] {
   // The servers must not count votes differently.
   const needsRestart = edits.some(({ section }) => section.startsWith('quorum'));
   const hasVersion = edits.length < editsOfKind(site.edits, 'corosync').length;
-  const activation = (values: string): Step[] => {
-    const isLoaded = hasVersion ? allOf(values, `test "${versionInFile}" = "${runningVersion}"`) : values;
-    return [...(hasVersion ? [versionStep(isLoaded)] : []), ...(needsRestart ? restart : reload)(isLoaded)];
+  const stage = needsRestart ? 'quorum' : 'quiet';
+  const activation = (values: string, reload: (isLoaded: string) => Step[]): Step[] => {
+    const hasLoadedVersion = `test "${versionInFile}" = "${runningValue('totem.config_version')}"`;
+    const isLoaded = hasVersion ? allOf(values, hasLoadedVersion) : values;
+    const raise = hasVersion ? [versionStep(site.backupOf(stage), isLoaded)] : [];
+    return [...raise, ...(needsRestart ? restart : reload)(isLoaded)];
   };
   const before = runsWith(configuration, edits, 'before');
-  const files = filePart(site, needsRestart ? 'restart' : 'quiet', (server) => optionEdits(server.edits));
-  const need: Step = {
-    title: 'Corosync runs with the values that were collected',
-    on: everyServer,
-    command: before,
-    why: `If ${corosyncConf} has other values, collect the files again. Otherwise run '${reloadCommand}'.`,
-  };
-  const steps = activation(runsWith(configuration, edits, 'after'));
-  return [withActivation(files, { needs: [need], steps, undo: activation(before) })];
+  const files = filePart(site, stage, (server) => optionEdits(server.edits));
+  const needs: Step[] = [
+    hasPrograms('corosync-cmapctl', 'pgrep', needsRestart ? 'systemctl' : 'corosync-cfgtool'),
+    {
+      title: 'Corosync runs as its file says',
+      on: everyServer,
+      command: `corosync_runs_as_its_file ${corosyncConf}`,
+      why: 'The plan would activate that edit too. Take it back, or activate it first.',
+    },
+    {
+      title: 'Corosync runs with the values that were collected',
+      on: everyServer,
+      command: before,
+      why: `If ${corosyncConf} has other values, collect the files again. Otherwise run '${reloadCommand}'.`,
+    },
+  ];
+  const steps = activation(runsWith(configuration, edits, 'after'), reloadSteps);
+  // A server on which Corosync is down reads the file when it starts.
+  const undo = activation(before, (isLoaded) => reloadSteps(anyOf('! pgrep -x corosync', isLoaded)));
+  return [withActivation(site, files, { needs, steps, undo })];
 }
 
 /** Returns the check that Corosync runs as it would after a start with the old or the new file. */
@@ -70,7 +82,8 @@ function runsWith(
   return allOf(checkCommand(settings, { furtherTokenMs, links: linkOptionsOf(configuration) }), ...others);
 }
 
-function versionStep(isLoaded: string): Step {
+function versionStep(backup: string, isLoaded: string): Step {
+  const runningVersion = `$(cluster_config_version ${backup}${corosyncConf})`;
   return {
     title: 'Raise config_version',
     on: everyServer,
@@ -83,7 +96,7 @@ function versionStep(isLoaded: string): Step {
   };
 }
 
-function reload(isLoaded: string): Step[] {
+function reloadSteps(isLoaded: string): Step[] {
   const title = 'Let Corosync read its file again';
   return [
     { title, on: oneServer, command: reloadCommand, check: isLoaded, why: whyTwoReloads },
@@ -99,7 +112,7 @@ function restart(isLoaded: string): Step[] {
   };
   return [
     { ...stop, on: standbyServer, why: 'The servers must not count votes differently.' },
-    { ...stop, on: activeServer, restarts: 'the whole service' },
+    { ...stop, on: activeServer, restarts: 'every resource of the cluster' },
     {
       title: 'Start the cluster',
       on: everyServer,

@@ -32,7 +32,7 @@ export function drbdParts(site: Site, stage: StageName): Part[] {
   if (edits.length === 0) return [];
   const on = withReplicas(site);
   const names = resourceNames(site).join(' ');
-  const isAdjusted = `pending=$(drbdadm --dry-run adjust ${names}) && ! echo "$pending" | grep .`;
+  const isAdjusted = `is_adjusted ${names}`;
   const adjust: Step = {
     title: 'Let DRBD read its files again',
     on,
@@ -61,5 +61,8 @@ export function drbdParts(site: Site, stage: StageName): Part[] {
     server.hasReplica ? editsOfKind(server.edits, 'drbd') : [],
   );
   const untried = version === '9' ? 'Your files are for DRBD 9, and the twin runs 8.4.' : undefined;
-  return [withActivation(files, { needs, steps: [adjust], undo: [adjust], untried })];
+  // In an undo, a replica may be down or disconnected, and must stay so.
+  const working = `$(working_replicas ${names})`;
+  const undo = { ...adjust, command: `drbdadm adjust ${working}`, check: `is_adjusted ${working}` };
+  return [withActivation(site, files, { needs, steps: [adjust], undo: [undo], untried })];
 }

@@ -1,12 +1,14 @@
 // Edits the configuration files of one program on every server, and restores them.
 import { posix } from 'node:path';
+import { everyServer } from '../../results/change-plan.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { Configuration } from '../cluster.ts';
 import type { CibEdit, Edit } from '../formats/edit.ts';
 import { corosyncOf } from '../nodes.ts';
 import { editedSource } from '../patch/edits/draft.ts';
 import { targetOf } from '../patch/edits/edit-targets.ts';
 import { nameOf, type Source } from '../source.ts';
-import { restoreStep } from './backup.ts';
+import { restoreStep, untilEdited } from './backup.ts';
 import { countIn, countsCommand, lineEditsOf, type LineEdits } from './line-edits.ts';
 import {
   stepsPerServer,
@@ -19,6 +21,8 @@ import {
 
 type FileEdit = Exclude<Edit, CibEdit>;
 
+type FilePart = Part & { files: string[]; needs: Step[] };
+
 export const corosyncConf = '/etc/corosync/corosync.conf';
 
 /**
@@ -29,7 +33,7 @@ export function filePart(
   site: Site,
   stage: StageName,
   select: (server: PlannedServer) => FileEdit[],
-): Required<Part> {
+): FilePart {
   const byServer = new Map(site.servers.map((each) => [each, editedFiles(each.configuration, select(each))]));
   const files = [...new Set([...byServer.values()].flatMap((each) => [...each.keys()]))];
   const perFile = (stepOf: (path: string, edits: LineEdits) => Omit<Step, 'on'>): Step[] =>
@@ -46,11 +50,13 @@ export function filePart(
   return {
     stage,
     files,
-    needs: perFile((path, { before }) => ({
-      title: `The lines to be changed in ${path} are as they were collected`,
-      command: countsCommand(path, before),
-      why: "Collect the files of every server again, with their folders, and run 'lab tune' on them.",
-    })),
+    needs: perFile((path, { before }) =>
+      untilEdited(site.backupOf(stage), [path], {
+        title: `The lines to be changed in ${path} are as they were collected`,
+        command: countsCommand(path, before),
+        why: "Collect the files of every server again, with their folders, and run 'lab tune' on them.",
+      }),
+    ),
     steps: perFile((path, { command, after }) => ({
       title: `Edit ${path}`,
       why: `This writes: ${distinctEdits.join('; ')}.`,
@@ -120,12 +126,24 @@ function pathOf({ drbd, keepalived }: Configuration, { kind }: FileEdit, source:
 }
 
 /** Adds the steps that make a program read its edited files. They run again after the files are restored. */
-export function withActivation(files: Required<Part>, activation: Omit<Part, 'stage'>): Part {
+export function withActivation(site: Site, files: FilePart, activation: Omit<Part, 'stage'>): Part {
+  const backup = site.backupOf(files.stage);
+  const needs = (activation.needs ?? []).map((need) => untilEdited(backup, files.files, need));
   return {
     ...files,
-    needs: [...files.needs, ...(activation.needs ?? [])],
+    needs: [...files.needs, ...needs],
     steps: [...files.steps, ...activation.steps],
     undo: [...files.undo, ...activation.undo],
     untried: activation.untried ?? files.untried,
+  };
+}
+
+/** For a program that does not show all its running options. @param remedy what to do about such an edit */
+export function noPendingEdit(program: string, files: readonly string[], remedy: string): Step {
+  return {
+    title: `${program} has read its files since they last changed`,
+    on: everyServer,
+    command: `has_read_its_files ${program} ${files.map(shellQuote).join(' ')}`,
+    why: `The plan would activate that edit too. ${remedy}`,
   };
 }

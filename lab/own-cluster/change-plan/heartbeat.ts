@@ -3,8 +3,8 @@ import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { editsOfKind, type HaCfEdit } from '../formats/edit.ts';
 import { secondsOf, valueOf, type Option } from '../source.ts';
 import { replicasAreCurrent } from './drbd.ts';
-import { filePart, withActivation } from './file-part.ts';
-import { allOf, anyOf, type Part, type Site, type Step } from './part.ts';
+import { filePart, noPendingEdit, withActivation } from './file-part.ts';
+import { allOf, anyOf, hasPrograms, type Part, type Site, type Step } from './part.ts';
 
 export const heartbeatIsHealthy = allOf(
   'nodes=$(cl_status listnodes -n)',
@@ -32,9 +32,13 @@ function haCfParts(site: Site): Part[] {
     why: 'Collect the files again, or restart heartbeat if it has not read them yet.',
   };
   const files = filePart(site, 'restart', (server) => editsOfKind(server.edits, 'ha.cf'));
-  return [
-    withActivation(files, { needs: [need], steps: activation(site, after), undo: activation(site, before) }),
+  const needs = [
+    hasPrograms('service', 'pgrep'),
+    need,
+    noPendingEdit('heartbeat', files.files, 'Take it back, or restart heartbeat first.'),
   ];
+  const steps = activation(site, after);
+  return [withActivation(site, files, { needs, steps, undo: activation(site, before) })];
 }
 
 /** Returns the check that the running heartbeat has, or lacks, the effect of an edit. */

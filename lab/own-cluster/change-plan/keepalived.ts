@@ -5,8 +5,8 @@ import type { Configuration } from '../cluster.ts';
 import { editsOfKind, type KeepalivedEdit } from '../formats/edit.ts';
 import { withEdits } from '../patch/edits/edited-cluster.ts';
 import { optionOf, valueOf } from '../source.ts';
-import { filePart, withActivation } from './file-part.ts';
-import { allOf, type Part, type Site, type Step } from './part.ts';
+import { filePart, noPendingEdit, withActivation } from './file-part.ts';
+import { allOf, anyOf, hasPrograms, type Part, type Site, type Step } from './part.ts';
 
 const readData = `data=$(${keepalivedData})`;
 
@@ -32,7 +32,14 @@ export function keepalivedParts(site: Site): Part[] {
     editsOfKind(server.edits, 'keepalived'),
   );
   const steps = activation(after, restarts);
-  return [withActivation(files, { needs: [need], steps, undo: activation(before, restarts) })];
+  const needs = [
+    hasPrograms('systemctl', 'pgrep'),
+    need,
+    noPendingEdit('keepalived', files.files, "Take it back, or run 'systemctl reload keepalived' first."),
+  ];
+  // A server on which keepalived is stopped reads the file when it starts.
+  const isUndone = activation === everywhere ? anyOf('! pgrep -x keepalived', before) : before;
+  return [withActivation(site, files, { needs, steps, undo: activation(isUndone, restarts) })];
 }
 
 /** Returns the check that the running instances have the values of this configuration. */

@@ -10,9 +10,9 @@ import { withEdits } from '../patch/edits/edited-cluster.ts';
 import { nfsFiles } from '../patch/edits/edit-targets.ts';
 import { resourcesOf } from '../resources.ts';
 import { nameOf, valueOf } from '../source.ts';
-import { restoreStep } from './backup.ts';
-import { pacemakerParts } from './pacemaker/parts.ts';
-import type { Part, Site, StageName, Step } from './part.ts';
+import { hasBegun } from './backup.ts';
+import { partsInStage } from './pacemaker/parts.ts';
+import { anyOf, type Part, type Site, type StageName, type Step } from './part.ts';
 
 const defaultSeconds = 90;
 const untried = 'The twin takes the times of NFS from a file of its own.';
@@ -41,10 +41,16 @@ export function nfsParts(site: Site): Part[] {
     return value === args ? [] : { ...edit, value };
   });
   const withGrace = ofAgents.filter(({ value }) => timeIn(value, 'grace-time') !== undefined);
-  // The conditions of the first stage cover the second, whose own hold only after it.
-  const graceOfAgents = pacemakerParts(withEdits(configuration, withLease), withGrace, 'grace').map((part) =>
-    withLease.length === 0 ? part : { ...part, needs: [] },
-  );
+  const afterLease = { ...site, configuration: withEdits(configuration, withLease) };
+  // Until the first stage is done, its conditions cover the second, whose own hold only after it.
+  const graceOfAgents = partsInStage(afterLease, 'grace', withGrace).map((part) => ({
+    ...part,
+    needs: (part.needs ?? []).map((need) =>
+      withLease.length === 0
+        ? need
+        : { ...need, command: anyOf(`test ! -e ${site.backupOf('lease')}/done`, need.command) },
+    ),
+  }));
   const parts = [
     ...(lease === undefined ? [] : leaseParts(site, lease, withLease)),
     ...(grace === undefined ? [] : [optionPart(site, 'grace', grace), ...graceOfAgents]),
@@ -60,7 +66,7 @@ function leaseParts(site: Site, lease: NfsEdit, ofAgents: readonly AttributeEdit
   if (ofAgents.length > 0)
     return [
       { ...option, undo: [] },
-      ...pacemakerParts(configuration, ofAgents, 'lease'),
+      ...partsInStage(site, 'lease', ofAgents),
       { ...wait, undo: option.undo },
     ];
   const steps = [...option.steps, restartStep(configuration, lease.value)];
@@ -105,18 +111,34 @@ function optionPart({ configuration, backupOf }: Site, stage: StageName, edit: N
   const file = own === undefined ? '/etc/nfs.conf' : `/etc/nfs.conf.d/${own}`;
   const current = `"$(nfsconf --get nfsd ${name} || echo ${defaultSeconds})"`;
   const old = collectedTime(configuration, name);
+  const isOld = `test ${current} = ${shellQuote(old)}`;
   const need: Step = {
     title: `${name} of NFS is as it was collected`,
     on: everyServer,
-    command: `command -v nfsconf && test ${current} = ${shellQuote(old)}`,
+    command: `command -v nfsconf && ${anyOf(hasBegun(backupOf(stage)), isOld)}`,
     why: 'The plan needs nfsconf of nfs-utils 2.3. If you have it, collect /etc/nfs.conf, and tune again.',
   };
-  const step: Step = {
-    title: `Set ${name} of NFS to ${value}`,
+  const stepTo = (seconds: string): Step => ({
+    title: `Set ${name} of NFS to ${seconds}`,
     on: everyServer,
-    command: `nfsconf --file ${shellQuote(file)} --set nfsd ${name} ${value}`,
-    check: `test ${current} = ${value}`,
+    command: `nfsconf --file ${shellQuote(file)} --set nfsd ${name} ${shellQuote(seconds)}`,
+    check: `test ${current} = ${shellQuote(seconds)}`,
     why: 'This takes effect at the next start of the NFS server.',
+  });
+  const isOurs: Step = {
+    title: `Nobody else has changed ${name} of NFS since the stage began`,
+    on: everyServer,
+    command: anyOf(isOld, `test ${current} = ${shellQuote(value)}`),
+    why: `The undo would discard that later change. Set it to ${old} or ${value} first.`,
   };
-  return { stage, files: [file], needs: [need], steps: [step], undo: [restoreStep(backupOf(stage), [file])] };
+  return {
+    stage,
+    files: [file],
+    needs: [need],
+    steps: [stepTo(value)],
+    undoNeeds: [isOurs],
+    // The kernel keeps a time that the file no longer has, so the undo writes even the default.
+    undo: [stepTo(old)],
+    isUndoneInPlace: true,
+  };
 }

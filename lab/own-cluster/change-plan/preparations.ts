@@ -1,6 +1,6 @@
 // What the user's system must have before its configuration changes: agents, folders and corrections.
 import { dirname } from 'node:path/posix';
-import { everyServer } from '../../results/change-plan.ts';
+import { everyServer, oneServer } from '../../results/change-plan.ts';
 import { portblockCopyCommands, whyPortblockCopy } from '../../software/pacemaker/portblock.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { editsOfKind, type Edit } from '../formats/edit.ts';
@@ -11,28 +11,29 @@ import { valueOf } from '../source.ts';
 import { restoreStep } from './backup.ts';
 import { correctionCommands } from '../patch/corrections/commands.ts';
 import { bugsToCorrect } from '../patch/corrections/needed.ts';
-import {
-  addedPortblocks,
-  enterMaintenance,
-  leaveMaintenance,
-  pacemakerIsHealthy,
-} from './pacemaker/state.ts';
-import type { Part, Site, Step } from './part.ts';
+import { cibLacks } from './pacemaker/cib-checks.ts';
+import type { Correction } from './pacemaker/parts.ts';
+import { addedPortblocks } from './pacemaker/state.ts';
+import { anyOf, hasPrograms, type Part, type Site, type Step } from './part.ts';
 
 export function addsDopd(edits: readonly Edit[]): boolean {
   return editsOfKind(edits, 'ha.cf', 'drbd').some(({ value }) => /dopd|drbd-peer-outdater/.test(value));
 }
 
-export function preparationParts(site: Site): Part[] {
-  return [
+/** Returns apart the corrections that Pacemaker must not meet unprepared. */
+export function preparationsOf(site: Site): { parts: Part[]; ofAgents: Correction[] } {
+  const configurations = site.servers.map(({ configuration }) => configuration);
+  const corrections = bugsToCorrect(configurations, site.edits).map((name) => correctionPart(site, name));
+  const ofAgents = corrections.filter(
+    ({ touched }) => site.configuration.cib !== undefined && touched.length > 0,
+  );
+  const parts = [
     ...scopeParts(site),
     ...portblockParts(site),
-    ...bugsToCorrect(
-      site.servers.map(({ configuration }) => configuration),
-      site.edits,
-    ).map((name) => correctionPart(site, name)),
+    ...corrections.filter((each) => !ofAgents.includes(each)),
     ...(addsDopd(site.edits) ? [dopdPart(site)] : []),
   ];
+  return { parts, ofAgents };
 }
 
 function filesPart({ backupOf }: Site, files: string[], steps: Step[]): Part {
@@ -44,10 +45,10 @@ function filesPart({ backupOf }: Site, files: string[], steps: Step[]): Part {
   };
 }
 
-function correctionPart(site: Site, name: BugName): Part {
+function correctionPart(site: Site, name: BugName): Correction {
   const { configuration } = site;
   const bug: PackagedBug = packagedBugs[name];
-  const { command, check, files, undo, note, restarts } = correctionCommands[name];
+  const { command, check, files, undo, note, agents = [], isSafe } = correctionCommands[name];
   const backup = site.backupOf('quiet');
   const where = bug.versions ? `If you run ${bug.versions.text}` : `On Debian ${bug.releases.join(' and ')}`;
   const sentences = [
@@ -57,18 +58,18 @@ function correctionPart(site: Site, name: BugName): Part {
     note ?? [],
   ];
   const why = sentences.flat().join(' ');
-  const part = filesPart(site, files, [
-    { title: `Correct ${bug.part}`, on: everyServer, command: command(backup), check, why },
-  ]);
+  const { release } = site.twin;
+  const isOnTwin = release !== undefined && bug.releases.includes(release);
+  const unproven = isOnTwin ? undefined : `The twin's ${bug.part} is missing, or does not have this bug.`;
+  const step = { title: `Correct ${bug.part}`, on: everyServer, command: command(backup), check, why };
+  const part = filesPart(site, files, [{ ...step, dependsOn: agents, unproven }]);
   if (undo !== undefined)
-    part.undo.push({ title: `Use ${bug.part} as before`, on: everyServer, ...undo(backup) });
-  if (restarts === undefined) return part;
-  const leave = leaveMaintenance(configuration, pacemakerIsHealthy(configuration));
-  return {
-    ...part,
-    steps: [enterMaintenance, ...part.steps, leave],
-    undo: [enterMaintenance, ...part.undo, leave],
-  };
+    part.undo.push({ title: `Use ${bug.part} as before`, on: everyServer, ...undo(backup), unproven });
+  const needs =
+    isSafe === undefined
+      ? []
+      : [{ title: isSafe.title, on: oneServer, command: cibLacks(isSafe.unless), why: isSafe.why }];
+  return { ...part, needs, touched: agents };
 }
 
 const portblockCopy = '/usr/lib/ocf/resource.d/lab/portblock';
@@ -88,10 +89,37 @@ function portblockParts(site: Site): Part[] {
     check: `test -x ${portblockCopy}`,
     why: whyPortblockCopy,
   };
+  const isInstalled: Step = {
+    title: 'The corrected copy of portblock is installed',
+    on: everyServer,
+    command: anyOf(`test ! -e ${site.backupOf('quiet')}/done`, `test -x ${portblockCopy}`),
+    why: 'Undo the first stage, and make it again.',
+  };
+  const isUnused = unusedCheck(
+    portblockCopy,
+    anyOf(
+      `test -e ${site.backupOf('quiet')}${portblockCopy}`,
+      cibLacks('//primitive[@provider="lab"][@type="portblock"]'),
+    ),
+  );
   return [
-    filesPart(site, [portblockCopy], [install]),
+    {
+      ...filesPart(site, [portblockCopy], [install]),
+      needs: [hasPrograms('iptables', 'unshare')],
+      undoNeeds: [isUnused],
+    },
+    { stage: 'restart', needs: [isInstalled], steps: [], undo: [] },
     ...[...folders].filter((folder) => !inUse.includes(folder)).map(folderPart),
   ];
+}
+
+function unusedCheck(path: string, command: string): Step {
+  return {
+    title: `No resource uses ${path}`,
+    on: oneServer,
+    command,
+    why: 'Remove that resource first, as docs/guides/portblock.md describes.',
+  };
 }
 
 function folderPart(path: string): Part {
@@ -109,7 +137,8 @@ function folderPart(path: string): Part {
     command: `rm -f ${folder}/[0-9]*\nrmdir ${folder}`,
     check: `test ! -e ${folder}`,
   };
-  return { stage: 'quiet', steps: [create], undo: [remove] };
+  const isUnused = unusedCheck(path, cibLacks(`//nvpair[@name="tickle_dir"][@value="${path}"]`));
+  return { stage: 'quiet', steps: [create], undoNeeds: [isUnused], undo: [remove] };
 }
 
 /** Pacemaker accepts a parameter that the agent lacks, and the clients would still lose their locks. */

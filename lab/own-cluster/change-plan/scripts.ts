@@ -9,7 +9,22 @@ import {
 import { guestProgram } from '../../util/programs/guest-program.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 
-export function scriptsOf(plan: ChangePlan): Record<'apply.sh' | 'undo.sh', string> {
+export type ScriptName = 'apply.sh' | 'undo.sh';
+
+/** Returns what the twin's clients saw during a stage of a script. */
+export type CostOf = (script: ScriptName, stage: number) => string;
+
+const usages: Record<ScriptName, string> = {
+  'apply.sh': "'sh apply.sh' only checks the cluster; 'sh apply.sh 1' makes stage 1.",
+  'undo.sh': "'sh undo.sh 1' takes stage 1 back. Begin with the last stage that is made.",
+};
+
+const howToRun = `# Run this on a machine outside the cluster that reaches each server by its name with SSH, as root. For another user:
+#   SSH='ssh -l admin' SUDO='sudo -n' sh apply.sh 1
+# A stage for the clients also needs their names, e.g. CLIENTS='web1 web2'. The log is change.log beside this script.
+# Exit status: 0 done; 1 refused, nothing was changed; 2 failed, and undone; 3 stopped halfway.`;
+
+export function scriptsOf(plan: ChangePlan, costOf?: CostOf): Record<ScriptName, string> {
   const { stages, needs, commands, undo, rescue } = plan;
   const numbers = stages.map(({ number }) => number);
   const functions = (
@@ -18,30 +33,28 @@ export function scriptsOf(plan: ChangePlan): Record<'apply.sh' | 'undo.sh', stri
     textOf: (step: OperatorStep, index: number) => string,
     of = numbers,
   ): string[] => of.map((number) => functionText(`${name}_${number}`, ofStage(steps, number).map(textOf)));
-  const undoStep = (step: OperatorStep, n: number): string => stepText(step, n, 'U');
   const wayBack = [
-    ...functions('undo', undo.commands, undoStep),
+    ...functions('undo_needs', undo.needs, needText),
+    ...functions('undo', undo.commands, (step, n) => stepText(step, n, 'U')),
     ...functions('rescue', rescue, (step, n) => stepText(step, n, 'R')),
   ];
-  const script = (usage: string, main: string, own: readonly string[]): string =>
+  const script = (name: ScriptName, steps: readonly OperatorStep[], own: readonly string[]): string =>
     [
-      `#!/bin/sh\n# Written by lab tune. ${usage}\n${programText('common.sh')}`,
+      `#!/bin/sh\n# Written by lab tune. ${usages[name]}\n${howToRun}`,
       `servers=${shellQuote(plan.servers.join(' '))}\naddress=${shellQuote(plan.address)}\nstages=${shellQuote(numbers.join(' '))}`,
-      ...stages.map(stageText),
+      ...stages.map((stage) => stageText(stage, ofStage(steps, stage.number), costOf?.(name, stage.number))),
       ...own,
       ...wayBack,
-      `${programText(main)}\n`,
+      functionText('server_functions', [call(['cat'], plan.functions ?? '')]),
+      programText('common.sh'),
+      `${programText(name)}\n`,
     ].join('\n\n');
   return {
-    'apply.sh': script("'sh apply.sh' only checks the cluster; 'sh apply.sh 1' makes stage 1.", 'apply.sh', [
+    'apply.sh': script('apply.sh', commands, [
       ...functions('needs', needs, needText, [0, ...numbers]),
       ...functions('apply', commands, (step, n) => stepText(step, n)),
     ]),
-    'undo.sh': script(
-      "'sh undo.sh 1' takes stage 1 back. Begin with the last stage that is made.",
-      'undo.sh',
-      functions('undo_needs', undo.needs, needText),
-    ),
+    'undo.sh': script('undo.sh', undo.commands, []),
   };
 }
 
@@ -53,8 +66,35 @@ function programText(name: string): string {
 const functionText = (name: string, calls: readonly string[]): string =>
   `${name}() {\n${calls.join('\n\n') || ':'}\n}`;
 
-function stageText({ number, title, on, backup }: PlanStage): string {
-  return `stage_${number}() { title=${shellQuote(title)} machines=${shellQuote(on)} backup=${backup}; }`;
+function stageText(stage: PlanStage, steps: readonly OperatorStep[], cost: string | undefined): string {
+  const { number, title, on, backup, files } = stage;
+  const values = {
+    title,
+    machines: on,
+    backup,
+    files: files.map(shellQuote).join(' '),
+    restarts: steps.some(({ restarts }) => restarts !== null) ? 'yes' : '',
+  };
+  const assignments = Object.entries(values).map(([name, value]) => `  ${name}=${shellQuote(value)}`);
+  return [
+    functionText(`stage_${number}`, [assignments.join('\n')]),
+    functionText(`effects_${number}`, [call(['cat'], effectsOf(steps, cost).join('\n'))]),
+  ].join('\n');
+}
+
+/** Returns what the clients will suffer, and what lab has not tried. */
+function effectsOf(steps: readonly OperatorStep[], cost: string | undefined): string[] {
+  const restarts = steps.flatMap((step) =>
+    step.restarts === null
+      ? []
+      : [`This restarts ${step.restarts}. Clients wait meanwhile.`, step.why ?? []].flat(),
+  );
+  const reasons = new Set(steps.flatMap(({ untried }) => untried ?? []));
+  return [
+    ...(restarts.length === 0 ? ['This restarts no service.'] : restarts),
+    ...(cost === undefined ? [] : [`On the twin: ${cost}.`]),
+    ...[...reasons].map((reason) => `Some steps are untried. ${reason}`),
+  ];
 }
 
 const call = (words: readonly string[], input: string): string =>
@@ -65,13 +105,14 @@ function needText({ on, title, why = '', command }: OperatorStep): string {
 }
 
 function stepText(step: OperatorStep, index: number, prefix?: string): string {
-  const { on, waitSeconds, title, command, check, untried } = step;
+  const { on, waitSeconds, title, command, check, untried, ifNot } = step;
   const words = [
     'step',
     stepNumber(step, index, prefix),
     on,
     String(waitSeconds),
     title + (untried === null ? '' : ' [untried]'),
+    ...(ifNot === undefined ? [] : [ifNot]),
   ];
   return call(words, check === null ? command : `${command}\n# check\n${check}`);
 }

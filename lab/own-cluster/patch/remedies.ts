@@ -7,6 +7,7 @@ import { valueOf } from '../source.ts';
 import { isOlderThan } from '../versions.ts';
 import { addressLastEdits } from './address-last.ts';
 import { assignmentOf, type FileChange } from './change.ts';
+import { unrestartableServers } from './corrections/needed.ts';
 import { dopdEdits } from './dopd.ts';
 import { wakeClients } from './portblock.ts';
 import { tunablesOf } from './edits/tunables.ts';
@@ -27,7 +28,10 @@ type Remedy = (found: Case) => FileChange | undefined;
 
 const remedies: Partial<Record<FindingId, Remedy>> = {
   'state-stays-behind': shareNfsState,
-  'server-scope': ({ owner }) => ({ change: `let ${owner} report one server scope on all servers` }),
+  'server-scope': ({ owner, configuration }) =>
+    unrestartableServers(configuration).length > 0
+      ? undefined
+      : { change: `let ${owner} report one server scope on all servers` },
   'waits-for-lease': stopWithoutLease,
   'address-before-export': protectClients,
   'address-before-lun': protectClients,
@@ -114,6 +118,7 @@ function changeFor(
 }
 
 function shareNfsState({ configuration, owner, value: folder }: Case): FileChange | undefined {
+  if (unrestartableServers(configuration).length > 0) return undefined;
   const server = resourcesOf(configuration, 'nfs').find(({ id }) => id === owner);
   const isMountedFirst = (server ? startedBefore(configuration, server) : []).some(
     (each) => kindOf(each) === 'filesystem' && isBelow(folder, valueOf(each.params, 'directory')),

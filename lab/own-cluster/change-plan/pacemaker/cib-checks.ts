@@ -4,12 +4,12 @@ import type { Configuration } from '../../cluster.ts';
 import type { CibEdit, DefaultEdit, AttributeEdit, OperationEdit, Position } from '../../formats/edit.ts';
 import { membersOf } from '../../resources.ts';
 
-export const cibHas = (xpath: string): string => `cibadmin --query --xpath ${shellQuote(xpath)} >/dev/null`;
+export const cibHas = (xpath: string): string => `cib_has ${shellQuote(xpath)}`;
 
 /** Unlike a negated query, this fails if Pacemaker does not answer. */
-export const cibLacks = (xpath: string): string => cibHas(`/cib/configuration[not(${xpath})]/crm_config`);
+export const cibLacks = (xpath: string): string => `cib_lacks ${shellQuote(xpath)}`;
 
-const where = (attributes: Record<string, string>): string =>
+export const where = (attributes: Record<string, string>): string =>
   Object.entries(attributes)
     .map(([name, value]) => `[@${name}="${value}"]`)
     .join('');

@@ -1,9 +1,17 @@
 // The commands that make edits in a running Pacemaker, in the user's own tool.
 import type { Configuration } from '../../cluster.ts';
-import { attribute, descendantsOf, element, xmlOf, type Element } from '../../../util/xml/element.ts';
+import {
+  attribute,
+  childrenOf,
+  descendantsOf,
+  element,
+  xmlOf,
+  type Element,
+} from '../../../util/xml/element.ts';
 import { shellQuote } from '../../../util/programs/shell-quote.ts';
-import { membersAfter, type CibEdit, type Position } from '../../formats/edit.ts';
+import { membersAfter, type CibEdit, type DefaultEdit, type Position } from '../../formats/edit.ts';
 import { constraintOf, operationOf, primitiveOf } from '../../formats/cib/edit.ts';
+import { setsOf } from '../../formats/cib/pairs.ts';
 import { constraintStatement, primitiveClauses } from '../../formats/crmsh/edit.ts';
 import { pcsCalls } from '../../formats/pcs/edit.ts';
 import { pairText } from '../../formats/words.ts';
@@ -15,15 +23,35 @@ export function commandText(
   earlier: readonly CibEdit[],
 ): string {
   const kind = configuration.cib?.source.kind;
-  if (kind === 'pcs' || kind === 'pcs-config')
+  // pcs would have to repeat the description of an operation, which may hold a password.
+  const hasDescription = edit.kind === 'operation' && 'description' in edit.options;
+  if ((kind === 'pcs' || kind === 'pcs-config') && !hasDescription)
     return pcsCalls(edit, hasOldPcs(configuration))
       .map((each) => `pcs ${each}`)
       .join('\n');
-  return (kind === 'crmsh' ? crmCommand(edit) : undefined) ?? ownToolsCommand(configuration, edit, earlier);
+  return (
+    (kind === 'crmsh' ? crmCommand(configuration, edit) : undefined) ??
+    ownToolsCommand(configuration, edit, earlier)
+  );
+}
+
+const sectionOf = ({ kind }: DefaultEdit): string => kind.replace('property', 'crm_config');
+
+/** Returns the set that the patch changes. Without its id, the tools would add another one. */
+function setIdOf({ cib }: Configuration, edit: DefaultEdit): string | undefined {
+  const [section] = childrenOf(cib?.configuration, sectionOf(edit));
+  const isProperty = edit.kind === 'property';
+  const sets = setsOf(section, isProperty ? 'cluster_property_set' : 'meta_attributes').filter(
+    (set) => childrenOf(set, 'rule').length === 0,
+  );
+  const withPair = sets.find((set) => set.children.some((pair) => attribute(pair, 'name') === edit.name));
+  // Agents keep values of their own in sets of properties with other ids.
+  const set = withPair ?? (isProperty ? undefined : sets[0]);
+  return set?.attributes['id'];
 }
 
 /** Returns undefined for an edit that crmsh cannot make, or only by repeating the whole definition. */
-function crmCommand(edit: CibEdit): string | undefined {
+function crmCommand(configuration: Configuration, edit: CibEdit): string | undefined {
   const addMember = (id: string, { group, side, member }: Position): string =>
     `modgroup ${group} add ${id} ${side} ${member}`;
   const together = (...statements: string[]): string =>
@@ -31,8 +59,11 @@ function crmCommand(edit: CibEdit): string | undefined {
   switch (edit.kind) {
     case 'property':
     case 'rsc_defaults':
-    case 'op_defaults':
-      return `crm configure ${edit.kind} ${pairText(edit.name, edit.value)}`;
+    case 'op_defaults': {
+      const set = setIdOf(configuration, edit);
+      const words = [edit.kind, ...(set === undefined ? [] : [`${set}:`]), pairText(edit.name, edit.value)];
+      return `crm configure ${words.join(' ')}`;
+    }
     case 'param':
     case 'meta':
       // crmsh passes such a value on as options of crm_resource.
@@ -70,8 +101,11 @@ function ownToolsCommand(configuration: Configuration, edit: CibEdit, earlier: r
   switch (edit.kind) {
     case 'property':
     case 'rsc_defaults':
-    case 'op_defaults':
-      return `crm_attribute --type ${edit.kind.replace('property', 'crm_config')} --name ${edit.name} --update ${shellQuote(edit.value)}`;
+    case 'op_defaults': {
+      const set = setIdOf(configuration, edit);
+      const place = `--type ${sectionOf(edit)}${set === undefined ? '' : ` --set-name ${set}`}`;
+      return `crm_attribute ${place} --name ${edit.name} --update ${shellQuote(edit.value)}`;
+    }
     case 'param':
     case 'meta':
       return `crm_resource --resource ${edit.id}${edit.kind === 'meta' ? ' --meta' : ''} --set-parameter ${edit.name} --parameter-value=${shellQuote(edit.value)}`;

@@ -2,10 +2,17 @@
 import { oneServer } from '../../../results/change-plan.ts';
 import { shellQuote } from '../../../util/programs/shell-quote.ts';
 import type { Configuration } from '../../cluster.ts';
-import type { AttributeEdit, CibEdit, DefaultEdit, MoveEdit, OperationEdit } from '../../formats/edit.ts';
+import {
+  editsOfKind,
+  type AttributeEdit,
+  type CibEdit,
+  type DefaultEdit,
+  type MoveEdit,
+  type OperationEdit,
+} from '../../formats/edit.ts';
 import { membersOf, resourcesOf } from '../../resources.ts';
 import { valueOf } from '../../source.ts';
-import { allOf, type Step } from '../part.ts';
+import { anyOf, type Step } from '../part.ts';
 import {
   cibHas,
   cibLacks,
@@ -14,22 +21,21 @@ import {
   pairPath,
   pathOf,
   primitivePath,
+  where,
 } from './cib-checks.ts';
 import { commandText } from './commands.ts';
 
 export interface EditSteps {
-  /** Succeeds if the running configuration has what was collected. */
-  asCollected: string;
+  /** Checks that succeed if the running configuration has what was collected. */
+  asCollected: string[];
+  /** Checks that succeed before and after the step, but not if the undo would discard somebody else's change. */
+  isOurs: string[];
   step: Step;
   undo: Step[];
 }
 
-/** @param earlier the edits that are made before this one */
-export function editStepsOf(
-  configuration: Configuration,
-  edit: CibEdit,
-  earlier: readonly CibEdit[],
-): EditSteps {
+/** @param all the edits that are made together, in their order */
+export function editStepsOf(configuration: Configuration, edit: CibEdit, all: readonly CibEdit[]): EditSteps {
   const stepOf = (some: CibEdit, before: readonly CibEdit[] = []): Step => ({
     title: titleOf(some),
     on: oneServer,
@@ -39,11 +45,38 @@ export function editStepsOf(
   const inverse = inverseOf(configuration, edit);
   const undo = inverse === undefined ? removalOf(edit) : [stepOf(inverse)];
   const group = 'position' in edit ? edit.position.group : undefined;
+  const isUndone = undo[0]?.check ?? 'true';
   return {
-    asCollected: allOf(undo[0]?.check ?? undefined, group && hasMembers(configuration, group)),
-    step: stepOf(edit, earlier),
+    asCollected: [isUndone, ...(group === undefined ? [] : [hasMembers(configuration, group)])],
+    isOurs: inverse === undefined ? isStillAsAdded(edit, all) : [anyOf(cibHas(pathOf(edit)), isUndone)],
+    step: stepOf(edit, all.slice(0, all.indexOf(edit))),
     undo,
   };
+}
+
+/** Returns the checks that what an edit adds is either absent, or as the edit has made it. */
+function isStillAsAdded(edit: CibEdit, all: readonly CibEdit[]): string[] {
+  switch (edit.kind) {
+    case 'move':
+    case 'order':
+    case 'colocation':
+      return [];
+    case 'resource': {
+      const { id, params } = edit.resource;
+      const own = Object.entries(params).map(([name, value]) => `[not(self::*${where({ name, value })})]`);
+      const constraints = editsOfKind(all, 'order', 'colocation').filter(({ leader, follower }) =>
+        [leader, follower].includes(id),
+      );
+      return [
+        cibLacks(`${primitivePath(id)}/instance_attributes/nvpair${own.join('')}`),
+        cibLacks(`(//constraints/*[.//@*="${id}"])[${constraints.length + 1}]`),
+      ];
+    }
+    case 'operation':
+      return [cibLacks(`${operationPath(edit)}[@${edit.name}!="${edit.value}"]`)];
+    default:
+      return [cibLacks(`${pairPath(edit)}[@value!="${edit.value}"]`)];
+  }
 }
 
 function titleOf(edit: CibEdit): string {
@@ -137,7 +170,7 @@ function forget(id: string): Step {
     title: `Let Pacemaker forget ${id}`,
     on: oneServer,
     command: `crm_resource --refresh --resource ${id}`,
-    check: cibLacks(`//lrm_resource[@id="${id}"]`),
+    check: cibLacks(`//node_state[@crmd="online" or @crmd>0]//lrm_resource[@id="${id}"]`),
     why: 'Otherwise Pacemaker would stop it, which can close the port of the service.',
   };
 }

@@ -1,89 +1,96 @@
-// Sorts the edits of Pacemaker's configuration into those that are quiet, and those that take effect together.
+// Sorts the edits of Pacemaker's configuration into those that are quiet, and those that restart something.
 import { oneServer } from '../../../results/change-plan.ts';
 import type { Configuration } from '../../cluster.ts';
-import type { CibEdit } from '../../formats/edit.ts';
+import { editsOfKind, type CibEdit } from '../../formats/edit.ts';
 import { membersOf, resourcesOf, startedBefore } from '../../resources.ts';
-import { allOf, type Part, type StageName, type Step } from '../part.ts';
+import { hasBegun } from '../backup.ts';
+import { allOf, anyOf, hasPrograms, type Part, type Site, type StageName } from '../part.ts';
 import { editStepsOf } from './edit-steps.ts';
-import {
-  addedPortblocks,
-  clearFailures,
-  enterMaintenance,
-  leaveMaintenance,
-  pacemakerIsHealthy,
-  portsAreOpen,
-  releasePorts,
-} from './state.ts';
+import { inMaintenance, type Effects } from './maintenance.ts';
 
-/** @param stage by default, that depends on whether the edits restart anything */
+type CibSite = Pick<Site, 'configuration' | 'backupOf'>;
+
+/** A change of an agent or of what it runs, with the ids or types of the resources that depend on it. */
+export type Correction = Part & { touched: readonly string[] };
+
 export function pacemakerParts(
-  configuration: Configuration,
+  site: CibSite,
   edits: readonly CibEdit[],
-  stage?: StageName,
+  corrections: readonly Correction[],
 ): Part[] {
-  const disruptive = edits.filter(
-    (each) => isStructural(each) || restartedBy(configuration, each).length > 0,
-  );
-  const quiet = edits.filter((each) => !disruptive.includes(each));
-  return [
-    ...(quiet.length === 0 ? [] : [partOf(configuration, quiet, stage ?? 'quiet')]),
-    ...(disruptive.length === 0 ? [] : [partInMaintenance(configuration, disruptive, stage)]),
-  ];
+  const restartsAnything = (edit: CibEdit): boolean => restartedBy(site.configuration, edit).length > 0;
+  const restarting = edits.some(restartsAnything)
+    ? edits.filter((each) => isStructural(each) || restartsAnything(each))
+    : [];
+  const quiet = edits.filter((each) => !restarting.includes(each));
+  return [...partsInStage(site, 'quiet', quiet, corrections), ...partsInStage(site, 'restart', restarting)];
 }
 
-function partOf(configuration: Configuration, edits: readonly CibEdit[], stage: StageName): Part {
-  const all = edits.map((edit, n) => editStepsOf(configuration, edit, edits.slice(0, n)));
-  const checks = new Set(all.flatMap(({ asCollected }) => asCollected.split(' &&\n')));
-  const need: Step = {
-    title: "What is to be changed in Pacemaker's configuration is as it was collected",
-    on: oneServer,
-    command: allOf(...checks),
-    why: "Collect the configuration again, and run 'lab tune' on it.",
+/** Returns one part for all these changes, or none if there are none. */
+export function partsInStage(
+  site: CibSite,
+  stage: StageName,
+  edits: readonly CibEdit[],
+  corrections: readonly Correction[] = [],
+): Part[] {
+  const { configuration } = site;
+  const parts = [...corrections, ...(edits.length === 0 ? [] : [editPart(site, stage, edits)])];
+  if (parts.length === 0) return [];
+  const touched = [
+    ...corrections.flatMap((each) => each.touched),
+    ...edits.flatMap((each) => touchedBy(configuration, each)),
+  ];
+  const effects: Effects = {
+    touched: [...new Set(touched)],
+    added: editsOfKind(edits, 'resource').map(({ resource }) => resource),
+    restarted: restartedByAll(configuration, edits),
+    restartedByUndo: restartedByAll(
+      configuration,
+      edits.filter((each) => !isStructural(each)),
+    ),
+    warnings: [...new Set(edits.flatMap(warningOf))],
   };
+  return [inMaintenance(configuration, stage, parts, effects)];
+}
+
+function editPart({ configuration, backupOf }: CibSite, stage: StageName, edits: readonly CibEdit[]): Part {
+  const all = edits.map((edit) => ({ edit, ...editStepsOf(configuration, edit, edits) }));
+  const asCollected = allOf(...new Set(all.flatMap((each) => each.asCollected)));
+  const areOurs = allOf(...new Set(all.flatMap((each) => each.isOurs)));
+  const userTools = all.flatMap(({ step }) => /^(?:crm|pcs)(?= )/.exec(step.command) ?? []);
   return {
     stage,
-    needs: [need],
-    steps: all.map(({ step }) => step),
+    needs: [
+      ...[...new Set(userTools)].map((tool) => ({ ...hasPrograms(tool), on: oneServer })),
+      {
+        title: "What is to be changed in Pacemaker's configuration is as it was collected",
+        on: oneServer,
+        command: anyOf(hasBegun(backupOf(stage)), asCollected),
+        why: "Collect the configuration again, and run 'lab tune' on it.",
+      },
+    ],
+    steps: all.map(({ step, edit }) => ({ ...step, dependsOn: touchedBy(configuration, edit) })),
+    undoNeeds: [
+      {
+        title: "Nobody else has changed that part of Pacemaker's configuration since the stage began",
+        on: oneServer,
+        command: areOurs || 'true',
+        why: `The undo would discard that later change. Take it back first; ${backupOf(stage)}/cib.xml has the original.`,
+      },
+    ],
     undo: all.toReversed().flatMap(({ undo }) => undo),
   };
 }
 
-function partInMaintenance(configuration: Configuration, edits: readonly CibEdit[], stage?: StageName): Part {
-  const restarted = (some: readonly CibEdit[]): string | null => {
-    const ids = new Set(some.flatMap((each) => restartedBy(configuration, each)));
-    return (
-      resourcesOf(configuration)
-        .flatMap(({ id }) => (ids.has(id) ? id : []))
-        .join(', ') || null
-    );
-  };
-  const restarts = restarted(edits);
-  const part = partOf(configuration, edits, stage ?? (restarts === null ? 'quiet' : 'restart'));
-  const warnings = [...new Set(edits.flatMap(warningOf))];
-  const why = warnings.length > 0 && { why: warnings.join(' ') };
-  const portblocks = addedPortblocks(edits);
-  const added = portblocks.map(({ id }) => id);
-  const ifPorts = (step: Step): Step[] => (portblocks.length === 0 ? [] : [step]);
-  return {
-    ...part,
-    steps: [
-      enterMaintenance,
-      ...part.steps,
-      { ...leaveMaintenance(configuration, pacemakerIsHealthy(configuration, added)), restarts, ...why },
-      ...ifPorts(portsAreOpen(portblocks)),
-    ],
-    undo: [
-      enterMaintenance,
-      ...ifPorts(releasePorts(portblocks)),
-      ...part.undo,
-      clearFailures,
-      {
-        ...leaveMaintenance(configuration, pacemakerIsHealthy(configuration)),
-        restarts: restarted(edits.filter((each) => !isStructural(each))),
-        ...why,
-      },
-    ],
-  };
+function touchedBy(configuration: Configuration, edit: CibEdit): string[] {
+  if (edit.kind === 'resource') return [edit.resource.id];
+  if (!('id' in edit)) return [];
+  return membersOf(configuration, 'follower' in edit ? edit.follower : edit.id).map(({ id }) => id);
+}
+
+function restartedByAll(configuration: Configuration, edits: readonly CibEdit[]): string[] {
+  const ids = new Set(edits.flatMap((each) => restartedBy(configuration, each)));
+  return resourcesOf(configuration).flatMap(({ id }) => (ids.has(id) ? id : []));
 }
 
 const isStructural = ({ kind }: CibEdit): boolean =>

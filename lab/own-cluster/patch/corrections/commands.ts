@@ -32,8 +32,10 @@ interface CorrectionCommand {
   /** What the undo must do besides restoring these files. */
   undo?: (backup: string) => { command: string; check: string };
   note?: string;
-  /** The daemon that the command restarts. Pacemaker's monitors must be paused meanwhile. */
-  restarts?: string;
+  /** The types of the resources that depend on what it changes. Pacemaker's monitors are paused meanwhile. */
+  agents?: string[];
+  /** A condition: the running CIB has nothing at the XPath `unless`. */
+  isSafe?: { title: string; unless: string; why: string };
 }
 
 export const correctionCommands: Record<BugName, CorrectionCommand> = {
@@ -41,6 +43,7 @@ export const correctionCommands: Record<BugName, CorrectionCommand> = {
     command: () => `sed -i '${portblockEdit}' ${portblock}`,
     check: lacks('^DROP${w}${1}', portblock),
     files: [portblock],
+    agents: ['portblock'],
     note: afterUpgrade,
   },
   portal: {
@@ -48,12 +51,14 @@ export const correctionCommands: Record<BugName, CorrectionCommand> = {
     command: () => `if ${isDebian}; then ${portalEdit}; fi`,
     check: `! ${isDebian} || ${lacks('if [ $portal != ${OCF_RESKEY_portals_default} ] ;', iscsiTarget)}`,
     files: [iscsiTarget],
+    agents: ['iSCSITarget'],
     note: afterUpgrade,
   },
   initiators: {
     command: () => initiatorsEdit,
     check: lacks('allowed_initiators=ALL}', iscsiTarget),
     files: [iscsiTarget],
+    agents: ['iSCSITarget'],
     note: afterUpgrade,
   },
   nfsAgent: {
@@ -61,12 +66,18 @@ export const correctionCommands: Record<BugName, CorrectionCommand> = {
     check: `${lacksSystemd} || test ! -e ${nfsInitScript} ||\n{ test ! -x ${nfsInitScript} && { systemctl is-active rpc-statd || ! pgrep -x rpc.statd; }; }`,
     files: [nfsInitScript],
     note: 'nfsdcld can also flood the log. The command hands a running rpc.statd over to systemd. Without that, the active server would be fenced.',
-    restarts: 'only rpc.statd',
+    agents: ['nfsserver'],
+    isSafe: {
+      title: 'No resource names an init script of NFS',
+      unless: '//nvpair[@name="nfs_init_script"] | //primitive[@type="nfs-kernel-server"][@class!="systemd"]',
+      why: "The plan would break that resource. Collect the configuration again, and run 'lab tune' on it.",
+    },
   },
   fsidd: {
     command: (backup = '') => `touch ${backup}/fsidd\nsystemctl disable --now fsidd.service`,
     check: `! ${hasFsidd}`,
     files: [],
+    agents: ['nfsserver', 'nfs-server'],
     undo: (backup) => ({
       command: 'systemctl enable --now fsidd.service',
       check: `test ! -e ${backup}/fsidd || ${hasFsidd}`,

@@ -1,7 +1,15 @@
 // Which bugs of Debian's packages a plan corrects, and the settings that give a twin the same.
 import type { Configuration } from '../../cluster.ts';
 import { editsOfKind, type Edit } from '../../formats/edit.ts';
-import { hasBug, mayHaveBug, packaged, packagedBugs, type BugName } from '../../packaged-bugs.ts';
+import {
+  hasBug,
+  mayHaveBug,
+  packaged,
+  packagedBugs,
+  usesNfsInitScript,
+  type BugName,
+} from '../../packaged-bugs.ts';
+import type { Resource } from '../../model/resource.ts';
 import { withEdits } from '../edits/edited-cluster.ts';
 
 const names = Object.keys(packagedBugs) as BugName[];
@@ -12,6 +20,7 @@ export function bugsToCorrect(servers: readonly Configuration[], edits: readonly
     const patched = withEdits(configuration, editsOfKind(edits, 'param', 'drbd'));
     return names.filter((name) => {
       const bug = packagedBugs[name];
+      if (name === 'nfsAgent' && usesNfsInitScript(configuration)) return false;
       // Even without a shared state, the nfsdcld that this agent leaves running can flood the log after a move.
       if (
         name === 'nfsAgent' &&
@@ -33,4 +42,10 @@ export function agentSettings(servers: readonly Configuration[], corrected: read
     return ['agents=corrected'];
   const corrections = names.filter((name) => corrected.includes(name) || absent.includes(name));
   return ['agents=packaged', ...(corrections.length > 0 ? [`corrections=${corrections.join('+')}`] : [])];
+}
+
+/** Returns the NFS servers whose bug no plan can correct. A restart can leave their nfsdcld in its endless loop. */
+export function unrestartableServers(configuration: Configuration): Resource[] {
+  const keepsBug = usesNfsInitScript(configuration) && mayHaveBug(configuration, packagedBugs.nfsAgent);
+  return keepsBug ? packaged(configuration, 'nfsserver') : [];
 }

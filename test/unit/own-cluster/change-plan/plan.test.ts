@@ -3,17 +3,18 @@ import { expect } from 'chai';
 import { correctionCommands } from '../../../../lab/own-cluster/patch/corrections/commands.ts';
 import { scriptsOf } from '../../../../lab/own-cluster/change-plan/scripts.ts';
 import {
+  isRehearsed,
   isTried,
   ofStage,
   restartedIn,
-  triedPartOf,
+  rehearsedPartOf,
   type OperatorStep,
 } from '../../../../lab/results/change-plan.ts';
 import { expectGolden } from '../../../golden.ts';
 import { below, edited, filesOf, type Files } from '../../../own-clusters/files.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
-import { inCrm, recipes, onRocky } from '../patch/clusters.ts';
-import { allChanges, ownSteps, patched, setting } from '../patch/patched.ts';
+import { inCrm, inPcs, recipes, onRocky } from '../patch/clusters.ts';
+import { allChanges, audited, ownSteps, patched, setting } from '../patch/patched.ts';
 
 const [lostLocks, heartbeat, keepalived] = ['lost-locks', 'heartbeat-nfs', 'keepalived'].map(filesOf) as [
   Files,
@@ -40,7 +41,7 @@ describe('a change plan', function () {
     expect(titlesOf(ofStage(plan.commands, 1))).to.include('Edit /etc/corosync/corosync.conf: every server');
     for (const { number } of plan.stages)
       expect(ofStage(plan.commands, number)[0]?.title).to.equal('Make a backup');
-    expect(plan.commands.every(isTried)).to.equal(true);
+    expect(plan.commands.every(isRehearsed)).to.equal(true);
   });
 
   it('has the scripts of its golden files', async () => {
@@ -81,7 +82,6 @@ describe('a change plan', function () {
       'Remove address-block',
       'Let Pacemaker forget address-block',
       'Start address before share',
-      'Clear the failures',
       'Leave maintenance mode',
     ]);
   });
@@ -93,8 +93,10 @@ describe('a change plan', function () {
       'property.cluster-recheck-interval=60s',
     );
     expect(ownSteps(undo.commands).map(({ title }) => title)).to.deep.equal([
+      'Enter maintenance mode',
       'Remove cluster-recheck-interval',
       'Set stonith-timeout to 60s',
+      'Leave maintenance mode',
     ]);
   });
 
@@ -142,14 +144,88 @@ describe('a change plan', function () {
       'drbd.ping-int=5',
       'token=2000',
     );
-    expect(titlesOf(plan.commands.filter((step) => !isTried(step)))).to.deep.equal([
+    expect(titlesOf(plan.commands.filter((step) => !isRehearsed(step)))).to.deep.equal([
       'Edit /etc/drbd.d/nfs.res: every server',
       'Let DRBD read its files again: every server',
     ]);
     expect(scriptsOf(plan)['apply.sh']).to.include('Let DRBD read its files again [untried]');
-    expect(scriptsOf(triedPartOf(plan))['apply.sh'])
+    expect(scriptsOf(rehearsedPartOf(plan))['apply.sh'])
       .to.include('corosync-cfgtool')
       .and.not.include('drbdadm adjust');
+  });
+
+  it('marks a step as untried if the twin has replaced what it depends on, and still rehearses it', async () => {
+    const files = edited(lostLocks, 'crm.txt', 'nfsd nfsserver', '$& params nfs_init_script=/etc/init.d/nfs');
+    const untriedFor = async (given: Files, ...set: string[]) => {
+      const { commands } = await planFor(given, ...set);
+      expect(commands.every(isRehearsed)).to.equal(true);
+      return ownSteps(commands).flatMap((step) => (isTried(step) ? [] : step.title));
+    };
+    const scope = 'nfsd.nfs_server_scope=nfs';
+    expect(await untriedFor(lostLocks, scope)).to.deep.equal([]);
+    expect(await untriedFor(onRocky(files), scope)).to.deep.equal([
+      'Set nfs_server_scope of nfsd to nfs',
+      'Leave maintenance mode',
+    ]);
+    expect(await untriedFor(lostLocks, 'nfsd.nfs_shared_infodir=/srv/nfs/state')).to.deep.equal([
+      'Correct fsidd.service',
+    ]);
+  });
+
+  for (const [name, resource] of Object.entries({
+    nfs_init_script: 'nfs_init_script=/etc/init.d/nfs-kernel-server',
+    'a resource of its own': '\nprimitive old lsb:nfs-kernel-server',
+  }))
+    it(`leaves the init script of NFS executable for ${name}, and so does the audit`, async () => {
+      const shared = `$& params nfs_shared_infodir=/srv/nfs/state ${resource}`;
+      const files = edited(lostLocks, 'crm.txt', 'nfsd nfsserver', shared);
+      const { commands } = await planFor(files, 'token=2350');
+      const { findings } = await audited(tools, files);
+      const hints = findings.flatMap(({ id, remedy }) => (id === 'packaged-bug' ? remedy : []));
+      expect(hints).to.have.length(1);
+      expect([...hints, ...commands.map(({ command }) => command)].join()).not.to.include('chmod 644');
+      const whole = await wholePlan(files);
+      expect(whole.stages.map(({ number }) => restartedIn(whole, number))).to.deep.equal([null, 'address']);
+      const refusal = await planFor(files, 'nfsd.nfs_server_scope=nfs').then(() => 'not refused', String);
+      expect(refusal).to.include('The plan would restart nfsd');
+    });
+
+  it('changes the set of defaults that the cluster has', async () => {
+    const files = edited(lostLocks, 'crm.txt', 'rsc_defaults', '$& build-resource-defaults:');
+    const { commands } = await planFor(files, 'rsc_defaults.resource-stickiness=150');
+    expect(commands.map(({ command }) => command)).to.include(
+      'crm configure rsc_defaults build-resource-defaults: resource-stickiness=150',
+    );
+  });
+
+  it('does not repeat the description of an operation, which may hold a password', async () => {
+    const files = edited(inPcs, 'setup.sh', 'timeout=40s', '$& description=Winterberry');
+    const scripts = scriptsOf(await planFor(files, 'files.monitor.timeout=50s'));
+    expect(scripts['apply.sh']).to.include('timeout="50s"').and.not.include('Winterberry');
+  });
+
+  it('has its new resources in the patch too, if a comment follows their neighbour', async () => {
+    const files = filesOf('quorum-device');
+    const { diff, unpatched } = await patched(tools, files, ...(await allChanges(tools, files)));
+    expect(unpatched).to.deep.equal([]);
+    expect(diff).to.include('+primitive address-unblock').and.not.include('#');
+  });
+
+  it('requires the programs that its steps need', async () => {
+    const { needs } = await wholePlan(lostLocks);
+    const programs = needs.flatMap(
+      ({ command }) => /^has_programs (.*)/.exec(command)?.[1]?.split(' ') ?? [],
+    );
+    expect(programs).to.include.members(['iptables', 'crm', 'crm_simulate']);
+  });
+
+  it('undoes the times of NFS by writing the old ones, which the kernel would otherwise keep', async () => {
+    const { undo } = await planFor(onRocky(lostLocks), 'nfs.graceTime=30', 'nfs.leaseTime=20');
+    expect(ownSteps(undo.commands).map(({ title }) => title)).to.deep.equal([
+      'Set lease-time of NFS to 90',
+      'Restart the NFS server',
+      'Set grace-time of NFS to 90',
+    ]);
   });
 
   it('shortens the lease before the grace period, and gives the clients a stage of their own', async () => {
@@ -168,6 +244,6 @@ describe('a change plan', function () {
       '3 Mount again',
     ]);
     expect(plan.stages.at(-1)?.on).to.equal('every client');
-    expect(triedPartOf(plan).stages).to.deep.equal([]);
+    expect(rehearsedPartOf(plan).stages).to.deep.equal([]);
   });
 });

@@ -6,11 +6,12 @@ import { expect } from 'chai';
 import {
   backupStep,
   doneStep,
+  filesAreOurs,
   notDoneStep,
   restoreStep,
   setAsideStep,
-  unchangedSince,
 } from '../../../../lab/own-cluster/change-plan/backup.ts';
+import { functionsFor } from '../../../../lab/own-cluster/change-plan/functions.ts';
 import type { Step } from '../../../../lab/own-cluster/change-plan/part.ts';
 import { scriptsOf } from '../../../../lab/own-cluster/change-plan/scripts.ts';
 import type { ChangePlan, OperatorStep } from '../../../../lab/results/change-plan.ts';
@@ -19,6 +20,7 @@ import { folderWith } from '../../../own-clusters/files.ts';
 const ssh = `#!/bin/sh
 while [ "$1" = -o ]; do shift 2; done
 [ ! -e "$1/unreachable" ] || { echo 'No route to host'; exit 255; }
+[ ! -e "$1/password" ] || { echo 'sudo: a password is required'; exit 1; }
 cd "$1" && sh -c "$2"
 `;
 
@@ -41,26 +43,31 @@ function planOf(): ChangePlan {
     on,
     command: `echo "it's ${number}" >>conf\nchmod 600 conf\ntouch new`,
     check: `grep ${number} conf`,
+    ...(number === 2 && { restarts: 'the service', why: 'Clients lose their locks.' }),
   });
+  const areOurs = stages.flatMap((each) => inStage(each.number, filesAreOurs(each, each.files)));
   return {
+    functions: functionsFor(['back_up']),
     servers: ['a', 'b'],
     address: '192.0.2.100',
     stages,
     needs: [
       ...inStage(0, { title: 'Healthy', on, command: 'test ! -e sick', why: 'Heal it.' }),
       ...inStage(2, { title: 'As collected', on, command: 'grep secret conf', why: 'Collect it.' }),
+      ...areOurs,
     ],
     commands: stages.flatMap((each) =>
       inStage(each.number, backupStep(each, []), edit(each.number), hook('apply-hook'), doneStep(each)),
     ),
     undo: {
-      needs: stages.flatMap((each) => inStage(each.number, unchangedSince(each))),
+      needs: areOurs,
       commands: stages.flatMap((each) =>
         inStage(
           each.number,
           notDoneStep(each),
           hook('undo-hook'),
           restoreStep(each.backup, each.files),
+          { title: 'Healthy', on, command: 'test ! -e sick', ifNot: 'warn' },
           setAsideStep({ ...each, backup: `backup-${each.number}` }),
         ),
       ),
@@ -78,18 +85,25 @@ function twoServers(more: Record<string, string> = {}) {
     ...more,
   });
   chmodSync(join(cwd, 'a/conf'), 0o640);
-  const run = (call: string) => {
+  const shell = (command: string, input = '') => {
     const env = { ...process.env, SSH: 'sh ssh' };
-    const { status, stdout, stderr } = spawnSync('sh', call.split(' '), {
+    const { status, stdout, stderr } = spawnSync('sh', ['-c', command], {
       cwd,
       env,
+      input,
       encoding: 'utf8',
       timeout: 120_000,
     });
     return { status, output: stdout + stderr };
   };
+  const run = (call: string) => shell(`sh ${call}`);
   const path = (name: string) => join(cwd, name);
-  return { run, path, confs: () => ['a', 'b'].map((name) => readFileSync(path(`${name}/conf`), 'utf8')) };
+  return {
+    run,
+    shell,
+    path,
+    confs: () => ['a', 'b'].map((name) => readFileSync(path(`${name}/conf`), 'utf8')),
+  };
 }
 
 const original = ['secret a\n', 'secret b\n'];
@@ -118,6 +132,10 @@ describe('the scripts of a change plan', function () {
   const obstacles = {
     'an unhealthy cluster': [{ 'b/sick': '' }, /NOT MET on b: Healthy\nNothing was changed. hint: Heal it./],
     'a line that only a later stage changes': [{ 'b/conf': 'other\n' }, /NOT MET on b: As collected/],
+    'a server on which sudo asks for a password': [
+      { 'b/password': '' },
+      /b cannot be reached: sudo: a password/,
+    ],
     'a server that cannot be reached': [
       { 'b/unreachable': '' },
       /b cannot be reached: No route to host\nNothing was/,
@@ -160,6 +178,57 @@ describe('the scripts of a change plan', function () {
     rmSync(path('b/unreachable'));
     expect(run('apply.sh 1').status).to.equal(0);
     expect(confs()).to.deep.equal(original.map((text) => `${text}it's 1\n`));
+  });
+
+  /** Returns servers on which a broken connection has stopped stage 1 after its edit. */
+  function halfDone() {
+    const servers = twoServers({ 'a/apply-hook': 'touch ../b/unreachable; rm apply-hook' });
+    expect(servers.run('apply.sh 1').status).to.equal(3);
+    rmSync(servers.path('b/unreachable'));
+    return servers;
+  }
+
+  it('check the conditions when they continue, but undo a stage on an unhealthy cluster', () => {
+    const { run, path, confs } = halfDone();
+    writeFileSync(path('b/sick'), '');
+    for (const call of ['apply.sh', 'apply.sh 1']) {
+      const { status, output } = run(call);
+      expect(status).to.equal(1);
+      expect(output).to.match(/NOT MET on b: Healthy\n.*sh undo\.sh 1/);
+    }
+    const { status, output } = run('undo.sh 1');
+    expect(status).to.equal(0);
+    expect(output).to.include('WARNING');
+    expect(confs()).to.deep.equal(original);
+  });
+
+  it('neither continue nor undo a stage whose file somebody has changed since it stopped', () => {
+    const { run, path, confs } = halfDone();
+    writeFileSync(path('a/conf'), 'secret, and newer\n');
+    expect(['apply.sh 1', 'undo.sh 1'].map((call) => run(call).status)).to.deep.equal([1, 1]);
+    expect(confs()[0]).to.equal('secret, and newer\n');
+  });
+
+  it('rescue the cluster, and log that, if Ctrl-C has also ended the reader of their output', () => {
+    const hook = 'rm apply-hook; kill $(cat ../reader); kill -TERM $(cat ../script)';
+    const { shell, path } = twoServers({ 'a/apply-hook': hook });
+    const script = `sh -c 'echo $$ >script; exec sh apply.sh 1'; echo $? >status`;
+    const { output } = shell(`{ ${script}; } | sh -c 'echo $$ >reader; exec cat >/dev/null'`);
+    expect(readFileSync(path('status'), 'utf8')).to.equal('3\n');
+    expect(existsSync(path('b/rescued'))).to.equal(true);
+    for (const text of [output, readFileSync(path('change.log'), 'utf8')])
+      expect(text).to.match(/interrupted[^]*sh undo\.sh 1/);
+  });
+
+  it('say what the clients will suffer, and ask on a terminal before a restart', () => {
+    const { shell, confs } = twoServers();
+    const onTerminal = (call: string, answer: string) => shell(`script -qec 'sh ${call}' /dev/null`, answer);
+    expect(onTerminal('apply.sh 1', '').status).to.equal(0);
+    const { status, output } = onTerminal('apply.sh 2', 'no\n');
+    expect(status).to.equal(1);
+    expect(output).to.match(/This restarts the service[^]*Clients lose their locks[^]*Go on\?/);
+    expect(confs()[0]).to.equal("secret a\nit's 1\n");
+    expect(onTerminal('apply.sh 2', 'yes\n').status).to.equal(0);
   });
 
   it('do not discard what somebody has changed after the stage', () => {

@@ -167,7 +167,7 @@ describe('the changes of a patch', function () {
     it('hands statd over to systemd while Pacemaker does not monitor it, which would fence the server', async () => {
       const needs = await commandsOf(await on('Debian GNU/Linux 12 (bookworm)'));
       const at = needs.findIndex((command) => command.includes('chmod 644'));
-      expect(needs[at - 1]).to.include('maintenance-mode --update true');
+      expect(needs[at - 1]).to.include('maintenance-mode --update TruE');
       expect(needs[at]).to.match(/pkill -x rpc.statd.*systemctl start .*rpc-statd/s);
       expect(needs[at + 1]).to.include('maintenance-mode --delete');
     });
