@@ -1,5 +1,5 @@
 // `npm test`: installs what is missing, then runs the checks, the unit tests, a failover, a hunt and a twin
-// on real virtual machines. `npm test -- --ci` adds the installed package, VirtualBox, Pacemaker, a tuning and
+// on real virtual machines. `npm test -- --ci` adds the installed package, VirtualBox, Pacemaker and
 // more suites on machines. `npm test -- --complete` adds the slowest ones, and the tests marked "[long]". The speed
 // of the host never changes which tests run. `npm test -- --unit [files]` runs only unit tests. On Windows
 // and macOS, suites that need Linux are named and not run. Suites run side by side, and each prints when it
@@ -111,9 +111,6 @@ const otherStacks = [
 const drills = suite('drills', '(?!the memory)').slice(1);
 /** A browser has time limits in real time, so it does not yield either. */
 const pages = ['the pages, in Chromium', suite('pages').slice(1)];
-/** The tuning runs the twin of that example too. */
-const notInOwnClusters =
-  hasAllSuites && !isComplete ? 'a tuning of|examples/keepalived passes' : 'a tuning of';
 const withAllSuites = (...suites) => (hasAllSuites ? suites : []);
 const whenComplete = (...suites) => (isComplete ? suites : []);
 
@@ -128,13 +125,13 @@ const linuxSuites = () => [
   hasAllSuites
     ? ['virtual time and workers', suite('virtual-time')]
     : ['a hunt', suite('virtual-time', 'a hunt finds')],
-  ['own clusters: audit and twins', suite('own-clusters', `(?!${notInOwnClusters})`)],
+  ['own clusters: audit and twins', suite('own-clusters', '(?!a tuning of)')],
   ...withAllSuites(
-    ['a tuning', suite('own-clusters', 'a tuning of')],
     stack('pacemaker-nfs'),
     ['every fault in a real cluster', suite('contract')],
     ['commands on real machines', suite('e2e')],
     ...whenComplete(
+      ['a tuning', suite('own-clusters', 'a tuning of')],
       ...otherStacks.map(stack),
       ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
       ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],
