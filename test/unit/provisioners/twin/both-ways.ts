@@ -114,11 +114,11 @@ function withVerdictsOf(original: OwnCluster, { configurations: [first], ...rest
   return { ...rest, configurations: [{ ...first, cib: first.cib && { ...first.cib, errors, refusals } }] };
 }
 
-/** A patch creates no files, and changes no line with a password. */
+/** A patch creates no files, and changes no line with a password, or above a comment. */
 function patchable(files: Files): Files {
   const texts = Object.entries(files).map(([file, text]) => [
     file,
-    text.replaceAll(/ \w*passw(?:or)?d=\S+|shared-secret [^;]*;/g, ''),
+    text.replaceAll(/ \w*passw(?:or)?d=\S+|shared-secret [^;]*;|^[ \t]*# .*/gm, ''),
   ]);
   const corosync = 'crm.txt' in files && { 'corosync.conf': 'totem {\n  version: 2\n}\n' };
   return { 'nfs.conf': '[nfsd]\n', ...corosync, ...(Object.fromEntries(texts) as Files) };
