@@ -121,7 +121,7 @@ export function lagNotice(lags: Lags): string | undefined {
   if (seconds <= toleranceSeconds) return undefined;
   const lag = seconds < 120 ? `${Math.round(seconds)} s` : `${Math.round(seconds / 60)} min`;
   return (
-    `The machines' clocks are ${lag} behind, because they stood still in the snapshot. ` +
+    `The machines' clocks are up to ${lag} behind, because they stood still in the snapshot. ` +
     'Each is right again after its next boot. Setting it earlier can break running software.'
   );
 }
