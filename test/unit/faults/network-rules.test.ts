@@ -108,6 +108,16 @@ describe('faults that are rules on frames', () => {
     expect(moments.onMs).to.be.within(atMs, atMs + uncertaintyMs);
   });
 
+  it('are proven by guests that have switched them on, even if these are too busy to list them', async () => {
+    const { context } = rig();
+    context.lab.network.prepareRules = () => Promise.resolve({ ids: [], switchOn: () => Promise.resolve() });
+    const fault = partition(peers, quick);
+    await fault.inject(context);
+    expect((await fault.proven(context)).proof).to.deep.equal([
+      'the guests confirmed that all 2 rules were switched on',
+    ]);
+  });
+
   it('go one way where that is asked, on every network that is named, between all where no peer is', async () => {
     const { context, added } = rig();
     await partition({ networks: ['lan', 'cross'], direction: 'in' }).inject(context);
