@@ -1,4 +1,4 @@
-import { cp, writeFile } from 'node:fs/promises';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { waitFor } from '../../lab/util/time/wait.ts';
@@ -103,8 +103,18 @@ describe("a user's Vagrant project with a lone proxy", () => {
   });
 });
 
-describe('[long] the example with Patroni', () => {
+describe('[long] the example with Patroni', function () {
+  this.timeout('1h');
   let user: Commands;
+  const servers = ['db1', 'db2', 'db3'];
+  /** It asks from the host, because a login costs an emulated machine several seconds. */
+  const isPrimary = (node: string): Promise<boolean> =>
+    fetch(`http://192.168.56.1${node.at(-1)}:8008/primary`, { signal: AbortSignal.timeout(20_000) }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  const primaryServer = async () =>
+    servers[(await Promise.all(servers.map(isPrimary))).indexOf(true)] ?? expect.fail('no primary');
   const planted = async () => {
     const [record] = await user.scenario('./planted-commits.yaml', '--stack', './Vagrantfile');
     return [record?.verdict, record?.clients[0]?.lost];
@@ -114,27 +124,45 @@ describe('[long] the example with Patroni', () => {
     const project = await exampleProject('patroni-vagrant');
     const file = 'planted-commits.yaml';
     await cp(join(import.meta.dirname, '..', 'fixtures', 'projects', file), join(project.folder, file));
+    // Four emulated machines on two cores need more than 2 s for a login, and have no time for more commits.
+    const config = join(project.folder, 'lab.yaml');
+    const patient = (await readFile(config, 'utf8')).replace('read-write', '$&&connect_timeout=15');
+    await writeFile(config, `${patient}settings: { probe.intervalMs: 1000 }\n`);
     user = commandsIn(project);
+    const { exitCode, stderr } = await user.lab('up', './Vagrantfile');
+    expect(exitCode, stderr).to.equal(0);
   });
   after(() => user.vagrant(['destroy', '--force']));
 
   it('recovers from minority-cut in a run', async () => {
-    const [record] = await user.scenario('minority-cut', '--stack', './Vagrantfile');
+    const primary = await primaryServer();
+    const waits = ['--set', 'watch.seconds=120', '--set', 'wait.seconds=600'];
+    const [record] = await user.scenario(
+      'minority-cut',
+      '--stack',
+      './Vagrantfile',
+      '--on',
+      primary,
+      ...waits,
+    );
+    expect(record?.broken).to.equal(null);
     expect(record?.final?.health.map(({ ok }) => ok)).to.eql([true, true, true]);
   });
 
   it('recovers from a partition after lab has ended', async () => {
-    const answers = async (node: string, role: string) =>
-      (await user.lab('ssh', node, '--', `curl -fs 127.0.0.1:8008/${role}`)).exitCode === 0;
     const until = (what: string, holds: () => Promise<boolean>) =>
-      waitFor(what, async () => ({ done: await holds(), value: true, state: '' }), { timeoutMs: 600_000 });
-    const servers = ['db1', 'db2', 'db3'];
-    const arePrimary = () => Promise.all(servers.map((node) => answers(node, 'primary')));
-    const primary = servers[(await arePrimary()).indexOf(true)] ?? '';
+      waitFor(what, async () => ({ done: await holds(), value: true, state: '' }), {
+        timeoutMs: 600_000,
+        everyMs: 10_000,
+      });
+    const primary = await primaryServer();
     expect((await user.lab('inject', 'partition', primary)).exitCode).to.equal(0);
-    await until('a takeover', async () => (await arePrimary()).some((is, n) => is && servers[n] !== primary));
+    const others = servers.filter((node) => node !== primary);
+    await until('a takeover', async () => (await Promise.all(others.map(isPrimary))).includes(true));
     expect((await user.lab('heal')).exitCode).to.equal(0);
     await until('a healthy cluster', async () => (await user.lab('status', '--health')).exitCode === 0);
+    // It may be the old one, because Patroni 3.0.2 can overwrite the leader's key from its outdated cache.
+    expect((await Promise.all(servers.map(isPrimary))).filter(Boolean)).to.have.length(1);
   });
 
   it('loses exactly the planted commits', async () => {
