@@ -1,7 +1,12 @@
-// Any change of what a cluster is built from shows as a difference in test/golden/plans/.
+// Any change of what a cluster is built from, or of the commands with which scenarios repair it, shows
+// as a difference in test/golden/plans/.
+import { stringify } from 'yaml';
 import { stacks } from '../../../lab/cli/registry/stacks.ts';
+import { serversOf } from '../../../lab/machines/topology.ts';
 import { editionsOf } from '../../../lab/stack/editions.ts';
 import { renderMarkdown } from '../../../lab/stack/plans/markdown.ts';
+import { resolveSettings } from '../../../lab/stack/settings.ts';
+import type { Settings, Stack } from '../../../lab/stack.ts';
 import { expectGolden } from '../../golden.ts';
 import { filesOf } from '../../own-clusters/files.ts';
 import { storedTools } from '../audit/stored-tools.ts';
@@ -9,6 +14,14 @@ import { planOf } from '../stack/plans/plan-of.ts';
 import { plannedTwin } from './twin/planned-twin.ts';
 
 const clusterByManager = { pacemaker: 'lost-locks', heartbeat: 'heartbeat-nfs', keepalived: 'keepalived' };
+
+/** Returns what scenarios know of a cluster, with each command as it is for two servers. */
+function operatorText(stack: Stack, settings: Settings): string {
+  const servers = serversOf(stack.topology(settings)).map(({ name }) => name);
+  const withCommands = (_key: string, value: unknown): unknown =>
+    typeof value === 'function' ? (value as (...nodes: string[]) => unknown)(...servers) : value;
+  return stringify(JSON.parse(JSON.stringify(stack.faultTargets(settings), withCommands)), { lineWidth: 0 });
+}
 
 describe('the whole plan', function () {
   const tools = storedTools(this, 'whole-plans');
@@ -19,11 +32,17 @@ describe('the whole plan', function () {
         expectGolden(`plans/${stack.name}.${edition}.txt`, renderMarkdown(planOf(edition, {}, stack)));
       });
 
+  for (const stack of stacks)
+    it(`of ${stack.name} has the operator's commands of its golden file`, () => {
+      expectGolden(`plans/${stack.name}.operator.txt`, operatorText(stack, resolveSettings(stack, {})));
+    });
+
   for (const [manager, name] of Object.entries(clusterByManager))
     it(`of a twin with ${manager} is that of its golden file`, async () => {
       const { stack, settings } = await plannedTwin(tools, filesOf(name));
       const runbook = renderMarkdown(stack.plan(settings, { authkeys: '<authkeys>' }));
       // A twin is named after its temporary folder.
       expectGolden(`plans/twin-${manager}.txt`, runbook.replaceAll(stack.name, 'my-cluster'));
+      expectGolden(`plans/twin-${manager}.operator.txt`, operatorText(stack, settings));
     });
 });
