@@ -5,4 +5,6 @@ import { ensureImage } from '../lab/providers/qemu/image.ts';
 import { silent } from '../lab/util/progress.ts';
 
 const signal = AbortSignal.timeout(30 * 60_000);
-await Promise.all([debian12, twinSystem].map((platform) => ensureImage(platform, silent, signal)));
+// The quick suites have no twin.
+const platforms = process.argv[2] === 'quick' ? [debian12] : [debian12, twinSystem];
+await Promise.all(platforms.map((platform) => ensureImage(platform, silent, signal)));

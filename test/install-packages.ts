@@ -16,6 +16,8 @@ const servers = new Map([
 const groups = new Map([
   ...servers,
   ['browser', needs.browserNeeds],
+  ['examples', needs.exampleNeeds],
+  ['network', needs.networkNeeds],
   ['keepalived', needs.keepalivedNeeds],
   ['ssh', needs.sshNeeds],
   ['vagrant', needs.vagrantNeeds],

@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { diesWithParent } from '../lab/util/programs/run-program.ts';
-import { sweptFolder } from './swept-folder.js';
+import { sweptFolder } from './swept-folder.ts';
 
 const project = join(import.meta.dirname, '..');
 const endings = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;

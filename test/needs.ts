@@ -71,3 +71,13 @@ export const agentNeeds = needs(namespaceNeeds);
 
 /** For test:real-cluster. */
 export const sshNeeds = needs({ ssh: 'openssh-client' });
+
+/** For test:network. */
+export const networkNeeds = needs({
+  ...namespaceNeeds,
+  nft: 'nftables',
+  tcpdump: 'tcpdump',
+  ping: 'iputils-ping',
+  arping: 'iputils-arping',
+  nc: 'netcat-openbsd',
+});

@@ -4,12 +4,11 @@ import { parseArgs } from 'node:util';
 import { expect } from 'chai';
 import { recordOf } from '../../lab/store/read-record.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { lab, processesLeft, removeWorkFolder, workFolder } from '../e2e/rig.ts';
+import { lab, processesLeft, workFolder } from '../e2e/rig.ts';
 import { borrow, setOptions } from '../frozen-clusters.ts';
 
 after(() => {
   expect(processesLeft()).to.deep.equal([]);
-  removeWorkFolder();
 });
 
 export interface Cluster {

@@ -1,15 +1,16 @@
 // `npm run check`: types and format, and the lint and unit tests of each file that has not yet passed with
 // its inputs as they are now. `npm run check -- --all` checks every file. It installs nothing.
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { mochaProgram, unitTestFiles } from '../portable-tests.js';
-import { staticCheck } from '../static-checks.js';
-import { fingerprintsOf, type Project } from './inputs.ts';
+import { mochaProgram, unitTestFiles } from '../portable-tests.ts';
+import { staticCheck } from '../static-checks.ts';
+import { fingerprintsOf } from './inputs.ts';
 import { lintFingerprintsOf } from './lint-inputs.ts';
+import { readProject } from './project.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 /** Has an empty file for the fingerprint of each file that has passed its tests or its lint. */
@@ -23,15 +24,6 @@ const { values } = parseArgs({ options: { all: { type: 'boolean', default: false
 /** The output of the static checks, which follows that of the tests. */
 const output: string[] = [];
 const print = (text: string): void => void output.push(text);
-
-function readProject(): Project {
-  const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-    cwd: root,
-    encoding: 'utf8',
-  });
-  const files = listed.split('\0').filter((file) => file !== '' && existsSync(join(root, file)));
-  return new Map(files.toSorted().map((file) => [file, readFileSync(join(root, file))]));
-}
 
 /** Runs test files, and returns whether Mocha succeeded, and the files that passed. */
 async function runTests(files: string[]): Promise<{ isOk: boolean; passed: string[] }> {

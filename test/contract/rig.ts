@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -12,12 +12,13 @@ import { attach, down, up } from '../../lab/run/cluster/life-cycle.ts';
 import { waitFor } from '../../lab/util/time/wait.ts';
 import { compileScript } from '../compiled.ts';
 import { usePrivateRuntime } from '../private-runtime.ts';
+import { sweptFolder } from '../swept-folder.ts';
 import { borrow } from '../frozen-clusters.ts';
 import { specIn } from './spec.ts';
 
 /** LAB_CONTRACT_FOLDER keeps a frozen lab from one run to the next, for whoever works on a fault. */
 const given = process.env['LAB_CONTRACT_FOLDER'];
-const folder = given ?? mkdtempSync(join(tmpdir(), 'lab-contract-'));
+const folder = given ?? sweptFolder(join(tmpdir(), 'lab-contract-')).folder;
 if (given !== undefined && !existsSync(given)) mkdirSync(given, { mode: 0o700 });
 mkdirSync(join(folder, 'run'), { recursive: true, mode: 0o700 });
 usePrivateRuntime(join(folder, 'run'));
@@ -72,7 +73,6 @@ export async function restoreLab(): Promise<string> {
 after(async () => {
   letGo();
   await down({ provider: spec.provider, home, name: spec.name }, { purge: given === undefined });
-  if (given === undefined) rmSync(folder, { recursive: true, force: true });
 });
 
 export async function contextOf(node: string): Promise<FaultContext> {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { lab, labWhen, processesLeft, removeWorkFolder, runtimeFilesLeft } from './rig.ts';
+import { lab, labWhen, processesLeft, runtimeFilesLeft } from './rig.ts';
 
 describe('kill -9 of the command in the middle of a run', () => {
   it('leaves nothing that lab down --all does not end', async () => {
@@ -21,5 +21,4 @@ describe('kill -9 of the command in the middle of a run', () => {
 // At the top level, so that it also runs after --grep.
 after(async () => {
   await lab('down', '--all');
-  removeWorkFolder();
 });

@@ -1,8 +1,10 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
+import { diesWithParent } from '../../lab/util/programs/run-program.ts';
 import { privateRuntimeIn } from '../private-runtime.ts';
+import { sweptFolder } from '../swept-folder.ts';
 
 const packageFolder = dirname(dirname(import.meta.dirname));
 
@@ -10,7 +12,10 @@ const packageFolder = dirname(dirname(import.meta.dirname));
  * Where the tests' lab lives, apart from every other lab of this user. Images and base machines come from the
  * common cache.
  */
-export const workFolder = mkdtempSync(join(tmpdir(), 'lab-e2e-'));
+export const { folder: workFolder } = sweptFolder(
+  join(tmpdir(), 'lab-e2e-'),
+  process.env['LAB_TEST_KEEP'] !== undefined,
+);
 export const runtimeFolder = privateRuntimeIn(workFolder);
 // Otherwise `lab down --all` would stop the developer's own Vagrant labs.
 process.env['XDG_STATE_HOME'] = join(workFolder, 'state');
@@ -22,7 +27,8 @@ export interface Outcome {
 }
 
 export function startLab(args: readonly string[], input?: string, env: Record<string, string> = {}) {
-  return execa(process.execPath, [join(packageFolder, 'bin', 'lab.js'), ...args], {
+  const [program, ...words] = [...diesWithParent('KILL'), process.execPath];
+  return execa(program, [...words, join(packageFolder, 'bin', 'lab.js'), ...args], {
     cwd: workFolder,
     env: { LAB_PROVIDER: 'qemu', NO_COLOR: '1', ...env },
     reject: false,
@@ -105,8 +111,4 @@ export function machinePid(node: string): number {
     .find((entry) => entry.endsWith(`/${node}.pid`));
   if (file === undefined) throw new Error(`no machine of ${node} in ${runtimeFolder}`);
   return Number(readFileSync(join(runtimeFolder, file), 'utf8'));
-}
-
-export function removeWorkFolder(): void {
-  if (process.env['LAB_TEST_KEEP'] === undefined) rmSync(workFolder, { recursive: true, force: true });
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { execa } from 'execa';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { lab, processesLeft, removeWorkFolder, startLab, workFolder } from '../e2e/rig.ts';
+import { lab, processesLeft, startLab, workFolder } from '../e2e/rig.ts';
 
 const stack = 'heartbeat-sarge';
 const cluster = join(workFolder, '.lab', stack);
@@ -37,7 +37,6 @@ describe(`${stack} with KVM`, () => {
 
   after(async () => {
     if (existsSync(cluster)) await lab('down', stack, '--purge');
-    removeWorkFolder();
   });
 
   it('passes hard-halt', async () => {

@@ -2,11 +2,8 @@
 import { expect } from 'chai';
 import { stacks } from '../../lab/cli/registry/stacks.ts';
 import { planOf } from '../unit/stack/plans/plan-of.ts';
-import { removeWorkFolder } from '../e2e/rig.ts';
 import { below, edited, filesOf, folderWith, sound, type Files } from './files.ts';
 import { findingsOf, problemsOf, typed } from './typed.ts';
-
-after(removeWorkFolder);
 
 describe('lab plan of a twin', () => {
   it('keeps node names that begin with the name of another node', async () => {

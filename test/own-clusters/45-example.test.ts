@@ -9,7 +9,7 @@ import { lab } from '../e2e/rig.ts';
 import { below, edited, example, filesOf, folderWith } from './files.ts';
 import { notPassed, runOnTwin } from './twin-run.ts';
 
-describe('examples/keepalived', () => {
+describe('examples/keepalived [long]', () => {
   after(() => lab('down', 'keepalived', '--purge'));
 
   it('passes hard-halt, and reads back what the clients uploaded through the web server', async () => {

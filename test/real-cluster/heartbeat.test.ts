@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { removeWorkFolder } from '../e2e/rig.ts';
 import {
   checksNotPassed,
   clients,
@@ -17,8 +16,6 @@ import {
   type RealCluster,
 } from './cluster.ts';
 import { stallOnWire } from './wire.ts';
-
-after(removeWorkFolder);
 
 /** The grace period is short, to save time, but a slow client can still reclaim its lock. */
 const settings = { 'nfs.leaseTime': 30, 'nfs.graceTime': 30, 'drbd.size': 32 };

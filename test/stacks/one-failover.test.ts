@@ -22,7 +22,7 @@ const shorterWaits: Record<string, string[]> = {
   'pacemaker-nfs': ['nfs.leaseTime=15', 'nfs.graceTime=15', 'probe.intervalMs=500'],
 };
 
-// What CI runs of each stack. The server does not return, which would double the time.
+// The quickest run of each stack. The server does not return, which would double the time.
 describe('one failover', () => {
   for (const { name } of stacks)
     it(`of ${name} is measured and explained, and loses no write`, async () => {

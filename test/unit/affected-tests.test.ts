@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { expect } from 'chai';
 import { fingerprintsOf } from '../check/inputs.ts';
-import { mochaProgram } from '../portable-tests.js';
+import { mochaProgram } from '../portable-tests.ts';
 
 const files: Record<string, string> = {
   'package-lock.json': '{}',

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { firstDifferenceOf } from '../../reports/compare/first-difference.ts';
-import { lab, removeWorkFolder, workFolder, type Outcome } from '../e2e/rig.ts';
+import { lab, workFolder, type Outcome } from '../e2e/rig.ts';
 import { lend, quickCluster, setOptions } from '../frozen-clusters.ts';
 
 /** The tests of this folder use one cluster, so that it is provisioned only once. */
@@ -38,5 +38,4 @@ export async function expectUnchanged(record: RunRecord): Promise<void> {
 
 after(async () => {
   await lab('down', sharedName, '--purge');
-  removeWorkFolder();
 });

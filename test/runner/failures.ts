@@ -2,9 +2,8 @@
  * Returns Mocha's list of failures without stack frames, or else the last lines. A long failure loses its
  * middle, because its first lines name the test, and the output of a command that it quotes ends with the
  * error.
- * @param {string} output of a suite
  */
-export function failuresIn(output) {
+export function failuresIn(output: string): string {
   const lines = output
     .split('\n')
     .filter((line) => line.trim() !== '' && !/^\s+at /.test(line))
@@ -18,7 +17,7 @@ export function failuresIn(output) {
   return [count, ...failures.slice(0, 3).flatMap((failure) => withoutMiddle(failure.split('\n')))].join('\n');
 }
 
-function withoutMiddle(lines) {
+function withoutMiddle(lines: string[]): string[] {
   if (lines.length <= 50) return lines;
   return [...lines.slice(0, 10), `[${String(lines.length - 50)} lines left out]`, ...lines.slice(-40)];
 }

@@ -12,13 +12,16 @@ const commands = {
   format: ['oxfmt/bin/oxfmt', '--check'],
 };
 
+type Title = keyof typeof commands;
+const titles = Object.keys(commands) as Title[];
+
 /**
  * Runs all checks side by side, and prints the output of each when it ends.
  * @returns how many passed and failed
  */
-export async function staticChecks() {
-  const print = (text) => process.stdout.write(text);
-  const results = await Promise.all(Object.keys(commands).map((title) => staticCheck(title, print)));
+export async function staticChecks(): Promise<{ passed: number; failed: number }> {
+  const print = (text: string): void => void process.stdout.write(text);
+  const results = await Promise.all(titles.map((title) => staticCheck(title, print)));
   const passed = results.filter(Boolean).length;
   return { passed, failed: results.length - passed };
 }
@@ -28,8 +31,12 @@ export async function staticChecks() {
  * @param files what to check instead of the whole project
  * @returns whether it passed
  */
-export function staticCheck(title, print, files = []) {
-  const [program, ...args] = [...commands[title], ...files];
+export function staticCheck(
+  title: Title,
+  print: (text: string) => void,
+  files: string[] = [],
+): Promise<boolean> {
+  const [program = '', ...args] = [...commands[title], ...files];
   const startedMs = performance.now();
   return new Promise((resolve) => {
     const child = spawn(process.execPath, [join(folder, 'node_modules', program), ...args], {
@@ -38,8 +45,9 @@ export function staticCheck(title, print, files = []) {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let output = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
-    const end = (status) => {
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
+    const end = (status: number): void => {
       const seconds = ((performance.now() - startedMs) / 1000).toFixed(0);
       print(`\n== ${title}: ${status === 0 ? 'ok' : 'failed'}, ${seconds} s\n${output}`);
       resolve(status === 0);
@@ -48,6 +56,8 @@ export function staticCheck(title, print, files = []) {
       output += `${error.message}\n`;
       end(1);
     });
-    child.on('close', (status) => end(status ?? 1));
+    child.on('close', (status) => {
+      end(status ?? 1);
+    });
   });
 }

@@ -22,12 +22,13 @@ const portable = [
 const except = ['stack/plans'];
 
 /** Returns the files of the unit tests that apply to this host, and the parts of test/unit/ that do not. */
-export function unitTestFiles() {
+export function unitTestFiles(): { files: string[]; leftOut: string[] } {
   const all = globSync('test/unit/**/*.test.ts', { cwd: root })
     .map((path) => path.replaceAll('\\', '/'))
     .sort();
   if (process.platform === 'linux') return { files: all, leftOut: [] };
-  const isIn = (parts, file) => parts.some((part) => `${file}/`.startsWith(`test/unit/${part}/`));
+  const isIn = (parts: string[], file: string): boolean =>
+    parts.some((part) => `${file}/`.startsWith(`test/unit/${part}/`));
   const parts = readdirSync(join(root, 'test', 'unit')).filter((name) => /^[^.]+$|\.test\.ts$/.test(name));
   return {
     files: all.filter((file) => isIn(portable, file) && !isIn(except, file)),

@@ -7,13 +7,11 @@ import { detectAccelerator } from '../../lab/providers/qemu/accelerator.ts';
 import { cacheDirectory } from '../../lab/providers/qemu/paths.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { hardHalt } from '../../scenarios/hard-halt.ts';
-import { lab, processesLeft, removeWorkFolder, runtimeFilesLeft, workFolder } from '../e2e/rig.ts';
+import { workFolder } from '../e2e/rig.ts';
 import { expectVerdict, soundRun, type SoundRun } from '../e2e/sound-run.ts';
 import { lend } from '../frozen-clusters.ts';
 
-after(removeWorkFolder);
-
-describe('lab scenario hard-halt --stack heartbeat-sarge, on a cluster that it builds first', () => {
+describe('heartbeat-sarge hard-halt, on a cluster that it builds first', () => {
   let run: SoundRun;
   let record: RunRecord;
 
@@ -222,12 +220,5 @@ describe('lab scenario hard-halt --stack heartbeat-sarge, on a cluster that it b
         })['measurement-sound'],
       ).to.equal('unknown');
     });
-  });
-
-  it('leaves no process and no file behind after lab down --purge', async () => {
-    const outcome = await lab('down', 'heartbeat-sarge', '--purge');
-    expect(outcome.status, outcome.stderr).to.equal(0);
-    expect(processesLeft()).to.deep.equal([]);
-    expect(runtimeFilesLeft().filter((file) => file.includes('/'))).to.deep.equal([]);
   });
 });

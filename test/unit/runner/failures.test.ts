@@ -1,7 +1,5 @@
 import { expect } from 'chai';
-
-const module = new URL('../failures.js', import.meta.url).href;
-const { failuresIn } = (await import(module)) as { failuresIn: (output: string) => string };
+import { failuresIn } from '../../runner/failures.ts';
 
 const steps = (from: number, to: number): string[] =>
   Array.from({ length: to - from + 1 }, (_, i) => `step ${from + i}`);

@@ -1,2 +1,0 @@
-export const mochaProgram: string;
-export function unitTestFiles(): { files: string[]; leftOut: string[] };

@@ -1,1 +1,0 @@
-export function sweptFolder(prefix: string): { folder: string; remove: () => Promise<void> };
