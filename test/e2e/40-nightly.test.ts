@@ -7,6 +7,21 @@ import { lab, labWhen, workFolder } from './rig.ts';
 
 const nights = join(workFolder, 'lab-results', 'nights');
 
+const nightOfOneCell = [
+  ...[
+    'nightly',
+    '--stacks',
+    'heartbeat-sarge',
+    '--scenarios',
+    'link-flap',
+    '--time',
+    'virtual',
+    '--seed',
+    '7',
+  ],
+  ...setOptions(quickCluster.settings),
+];
+
 function onlyNight(): { id: string; night: Night } {
   const [id = '', ...others] = readdirSync(nights);
   expect(others).to.deep.equal([]);
@@ -18,14 +33,13 @@ describe('a night on real machines', () => {
 
   it('has every run on disk when it is killed', async () => {
     await borrow(quickCluster.name, workFolder);
-    const words = ['nightly', '--stacks', 'heartbeat-sarge', '--scenarios', 'link-flap'];
     await labWhen(
       /[12] of 3 runs done/,
       (running) => {
         running.kill('SIGKILL');
       },
-      ...words,
-      ...['--repeat', '3', '--jobs', '2', '--seed', '7', ...setOptions(quickCluster.settings)],
+      ...nightOfOneCell,
+      ...['--repeat', '3', '--jobs', '2'],
     );
     before = onlyNight().night;
     expect(before.endedAt).to.equal(null);
@@ -62,6 +76,13 @@ describe('a night on real machines', () => {
     expect(accepted.status, accepted.stderr).to.equal(0);
     const measured = night.attempts.filter((attempt) => attempt.outcome === 'measured');
     if (measured.length === 3) for (const { run } of measured) expect(accepted.stdout).to.contain(run);
+  });
+
+  it('is red on the next night, whose link stays down twice as long, and names the setting', async () => {
+    const outcome = await lab(...nightOfOneCell, '--set', 'deadtime=20', '--json');
+    const { judgement } = JSON.parse(outcome.stdout) as { judgement: { verdict: string; sentence: string } };
+    expect([judgement.verdict, outcome.status], outcome.stderr).to.deep.equal(['regressed', 1]);
+    expect(judgement.sentence).to.match(/stall [\d.]+ s, was .*deadtime: 10 -> 20/);
   });
 
   it('leaves no lab running', async () => {
