@@ -6,7 +6,6 @@ import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { writeFile } from '../drills/network.ts';
 import { tools, type Files } from '../own-clusters/files.ts';
 import { patched, setting } from '../unit/own-cluster/patch/patched.ts';
-import type { Suite } from './packaged-system.ts';
 import { rootOf, withServers } from './servers.ts';
 
 export interface LiveCluster {
@@ -37,13 +36,12 @@ export const startCluster = 'corosync; PCMK_logfile=none setsid pacemakerd </dev
 
 /** @param files a cib.xml and a corosync.conf; @param set the settings that the plan changes */
 export async function withLiveCluster(
-  suite: Suite,
   files: Files,
   set: readonly string[],
   test: (cluster: LiveCluster) => Promise<void>,
 ): Promise<void> {
   const plan = await (await patched(await tools(), files, setting(...set))).plan();
-  await withServers(suite, async (network) => {
+  await withServers('bookworm', async (network) => {
     for (const [name, text] of Object.entries({ ...scriptsOf(plan), ssh }))
       writeFileSync(join(network.folder, name), text);
     const remotely = (server: string, script: string): string =>
