@@ -35,7 +35,7 @@ function guardOf(configuration: Configuration, device: string, reserved: readonl
 const devicesOf = ({ params }: Resource): string[] =>
   (valueOf(params, 'devices') ?? '').split(/[\s,]+/).filter(Boolean);
 
-/** Returns the findings, and what has to be assumed because a disk can have several names. */
+/** Returns the findings and the assumptions. A disk can have several names, so some comparisons are uncertain. */
 export function reservationsOf(configuration: Configuration): { findings: AuditFinding[]; assumed: Line[] } {
   const agents = isFencingOff(configuration) ? [] : resourcesOf(configuration, 'fence').filter(reservesDisks);
   const [agent] = agents;
