@@ -8,8 +8,10 @@ in_our_maintenance() { cib_has '//crm_config/*/nvpair[@name="maintenance-mode"][
 
 not_in_our_maintenance() { cib_lacks '//crm_config/*/nvpair[@name="maintenance-mode"][@value="TruE"]'; }
 
+# Without an answer, it ends the whole command, which would otherwise overwrite somebody else's mode.
 maintenance_mode() {
-  cibadmin --query --scope crm_config | grep -Ei 'name="maintenance-mode"' | grep -Eiq 'value="(true|on|yes|y|1)"'
+  properties=$(cibadmin --query --scope crm_config) || exit 1
+  echo "$properties" | grep -Ei 'name="maintenance-mode"' | grep -Eiq 'value="(true|on|yes|y|1)"'
 }
 
 # Runs a command on a copy of the CIB, in which the plan's maintenance mode has ended.

@@ -27,6 +27,12 @@ describe('a condition of a change plan', () => {
       expect(run(command, programs)).to.match(/fails$/);
     });
 
+  it('does not take a missing answer for the end of maintenance mode', () => {
+    const command = '{ maintenance_mode || echo overwritten; }';
+    expect(run(command, 'cibadmin() { echo; }')).to.equal('overwritten\nholds');
+    expect(run(command, 'cibadmin() { return 102; }')).to.equal('');
+  });
+
   it('finds a file that has changed since its program has started or reloaded', () => {
     const started = 'pgrep() { echo 1; }; ps() { echo 3600; }';
     const reloaded = (when: string) =>
