@@ -1,6 +1,6 @@
 import type { EventKind } from '../../results/events/event-kinds.ts';
 import { inSeconds } from '../../results/figures.ts';
-import { reasonsIn, withoutNumbers, type Quote } from '../../software/log-lines.ts';
+import { reasonOf, reasonsIn, withoutNumbers, type Quote } from '../../software/log-lines.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { isFromReplica } from '../../results/state/replica-state.ts';
 
@@ -25,7 +25,7 @@ export interface RetryLimits {
   fencing: number;
 }
 
-/** A server that resets itself this many times is in a loop, whatever else happens in between. */
+/** A server that resets itself or is fenced this many times is in a loop, whatever else happens in between. */
 export const resetsInLoop = 3;
 
 /**
@@ -74,9 +74,8 @@ export function isLabAction({ source, kind }: TimelineEvent): boolean {
  * @param events everything since lab's last fault or command, in order of time
  */
 export function loopIn(events: readonly TimelineEvent[], limits?: RetryLimits): Loop | undefined {
-  const resets = events.filter(({ kind }) => kind === 'reset-itself');
-  const resetsOfOneServer = sameActions(resets).find(({ length }) => length >= resetsInLoop);
-  if (resetsOfOneServer !== undefined) return loopOf(resetsOfOneServer, events);
+  const ofReboots = rebootLoopIn(events, resetsInLoop);
+  if (ofReboots !== undefined) return ofReboots;
 
   const repeated = sinceLastNewAction(events);
   const candidates = sameActions(repeated.filter(({ kind }) => kind in actions));
@@ -88,6 +87,26 @@ export function loopIn(events: readonly TimelineEvent[], limits?: RetryLimits): 
     (rounds) => rounds.length >= endless.length - 1 && failing.includes(rounds[0]?.subject ?? ''),
   );
   return loopOf(culprit ?? endless, repeated);
+}
+
+/** Returns a loop if one server has reset itself, or has been fenced, at least this many times. */
+export function rebootLoopIn(events: readonly TimelineEvent[], times: number): Loop | undefined {
+  const rounds = sameActions(rebootsIn(events)).find(({ length }) => length >= times);
+  return rounds && loopOf(rounds, events);
+}
+
+/** One fencing may use several devices, so a server must have been back before it counts as fenced again. */
+function rebootsIn(events: readonly TimelineEvent[]): TimelineEvent[] {
+  const fencedSinceMs = new Map<string | undefined, number>();
+  const reboots: TimelineEvent[] = [];
+  for (const event of events.filter(isClusterAction)) {
+    const { kind, node, subject, atMs } = event;
+    if (atMs > (fencedSinceMs.get(node) ?? Infinity)) fencedSinceMs.delete(node);
+    const isNewFencing = kind === 'fenced' && !fencedSinceMs.has(subject);
+    if (isNewFencing) fencedSinceMs.set(subject, atMs);
+    if (isNewFencing || kind === 'reset-itself') reboots.push(event);
+  }
+  return reboots;
 }
 
 /** Returns true if the next round is long overdue. */
@@ -161,13 +180,22 @@ function loopOf(rounds: readonly TimelineEvent[], events: readonly TimelineEvent
   const lines = events.filter(({ kind }) => kind === 'log' || kind === 'resource-failed');
   const sameLines = Map.groupBy(lines, ({ node = '', text }) => `${node} ${withoutNumbers(text)}`);
   const recurringLines = [...sameLines.values()].filter(isInEveryRound).flatMap((same) => same.slice(0, 1));
-  const resource = round.kind === 'resource-starting' ? round.subject : undefined;
   return {
     round,
     timesMs: rounds.map(({ atMs }) => atMs),
     interruptsService: sameActions(events.filter(({ kind }) => interruptions.includes(kind))).some(
       isInEveryRound,
     ),
-    reason: reasonsIn(recurringLines, Infinity, resource).find(({ isTrouble }) => isTrouble),
+    reason: reasonAmong(recurringLines, round),
   };
+}
+
+function reasonAmong(lines: readonly TimelineEvent[], round: TimelineEvent): Quote | undefined {
+  if (round.kind === 'fenced') {
+    // Each boot logs the same complaints, so only a failed operation of that server can explain its fencing.
+    const failure = lines.find(({ kind, node }) => kind === 'resource-failed' && node === round.subject);
+    return failure && reasonOf(failure);
+  }
+  const resource = round.kind === 'resource-starting' ? round.subject : undefined;
+  return reasonsIn(lines, Infinity, resource).find(({ isTrouble }) => isTrouble);
 }

@@ -1,4 +1,12 @@
-import { hasEnded, isClusterAction, loopIn, type Loop, type RetryLimits } from '../../explain/loops/loops.ts';
+import {
+  hasEnded,
+  isClusterAction,
+  loopIn,
+  rebootsServer,
+  rebootLoopIn,
+  type Loop,
+  type RetryLimits,
+} from '../../explain/loops/loops.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 
 /** Recognises a cluster that repeats itself, from its events as they arrive. */
@@ -15,11 +23,15 @@ export interface LoopWatch {
  */
 const keptEvents = 10_000;
 
+/** Each round of a loop of reboots takes minutes, so fewer of them show that a repair has not ended it. */
+const rebootsAfterRepair = 2;
+
 /** @param onLoop called when a loop is recognised, but only once until `forget` */
 export function watchForLoops(limits: RetryLimits | undefined, onLoop: (loop: Loop) => void): LoopWatch {
   let events: TimelineEvent[] = [];
   let loop: Loop | undefined;
   let isReported = false;
+  let hadRebootLoop = false;
   return {
     see: (event) => {
       const isAction = isClusterAction(event);
@@ -28,11 +40,13 @@ export function watchForLoops(limits: RetryLimits | undefined, onLoop: (loop: Lo
       if (events.length > keptEvents) events = events.slice(keptEvents / 2);
       if (!isAction) return;
       loop = loopIn(events, limits);
+      if (hadRebootLoop) loop ??= rebootLoopIn(events, rebootsAfterRepair);
       if (loop === undefined || isReported) return;
       isReported = true;
       onLoop(loop);
     },
     forget: () => {
+      hadRebootLoop ||= loop !== undefined && rebootsServer(loop);
       events = [];
       loop = undefined;
       isReported = false;

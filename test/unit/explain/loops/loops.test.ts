@@ -75,13 +75,36 @@ describe('a loop of a cluster', () => {
     expect(words(starts)).to.equal(undefined);
   });
 
-  it('is found in a keepalived that wins and loses the election, and in servers that fence each other', () => {
+  it('is found in a keepalived that wins and loses the election', () => {
     const elections = every(3, 12, (at) => [
       event(at, 'web1', 'became-master'),
       event(at + 1, 'web1', 'became-backup'),
     ]);
     expect(words(elections)).to.match(/^web1 has become the master 11 times, once every 3\.0 s/);
-    const fencing = every(80, 6, (at) => [event(at, 'a', 'fenced', 'b'), event(at + 40, 'b', 'fenced', 'a')]);
-    expect(words(fencing)).to.match(/^b has been fenced 5 times, once every 80\.0 s/);
+  });
+
+  it('is found in servers that fence each other, when one has been fenced three times', () => {
+    const inTurn = (rounds: number) =>
+      every(80, rounds, (at) => [event(at, 'a', 'fenced', 'b'), event(at + 40, 'b', 'fenced', 'a')]);
+    expect(words(inTurn(2))).to.equal(undefined);
+    expect(words(inTurn(3))).to.match(/^b has been fenced 3 times, once every 80\.0 s/);
+  });
+
+  it('explains a fencing only with a failed operation, and not with what every boot logs', () => {
+    const probe = 'nfsserver(nfsd): ERROR: nfs-mountd is not running';
+    const failure = 'error: Result of start operation for nfsd on b: Timed Out after 200ms';
+    const rounds = every(70, 3, (at) => [
+      event(at, 'b', 'manager-started'),
+      event(at + 1, 'b', 'log', undefined, probe),
+      event(at + 2, 'b', 'resource-failed', 'nfsd', failure),
+      event(at + 5, 'a', 'fenced', 'b'),
+    ]);
+    expect(words(rounds)).to.match(/; each time, b logged “.*start operation for nfsd on b: Timed Out/);
+    const withoutFailure = rounds.filter(({ kind }) => kind !== 'resource-failed');
+    expect(words(withoutFailure)).to.match(/; lab found no reason in the logs$/);
+  });
+
+  it('is none if one fencing uses three devices', () => {
+    expect(words(every(2, 3, (at) => [event(at, 'a', 'fenced', 'b')]))).to.equal(undefined);
   });
 });

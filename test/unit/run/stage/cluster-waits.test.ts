@@ -260,6 +260,18 @@ describe('a wait for the cluster', () => {
     expect((await run([...healthy, ...resets, heal], onSecond)).seconds).to.be.above(41);
   });
 
+  it('gives up on servers that fence each other, and sooner if they go on after a repair', async () => {
+    const fencings = [10, 20, 30, 40, 50, 60, 70, 80, 90, 100, 110].map((seconds, n) =>
+      n % 2 === 0 ? event(seconds, 'nfs01', 'fenced', 'nfs02') : event(seconds, 'nfs02', 'fenced', 'nfs01'),
+    );
+    const events = [...healthy, ...fencings, event(52, 'nfs01', 'fault-healed', 'halt')];
+    expect((await run(events, onSecond)).seconds).to.be.within(50, 51);
+    const afterRepair = (stage: Stage) => stage.observe(53_000).then(() => onSecond(stage));
+    const { value, seconds } = await run(events, afterRepair);
+    expect(value).to.have.property('message').that.includes('because nfs01 has been fenced 2 times');
+    expect(seconds).to.be.within(80, 81);
+  });
+
   it('does not give up while the scenario does something else', async () => {
     expect(
       (await run(healthy, (stage) => Promise.all([onSecond(stage), stage.observe(700_000)]))).seconds,
