@@ -1,11 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
 import { Tuning, worstCrash, type Side } from '../../lab/results/tuning.ts';
 import { storiesOf } from '../../reports/run/story.ts';
 import { verdictSentence } from '../../reports/run/verdict.ts';
-import { lab } from '../e2e/rig.ts';
+import { lab, workFolder } from '../e2e/rig.ts';
 import { below, edited, example, filesOf, folderWith } from './files.ts';
 import { notPassed, runOnTwin } from './twin-run.ts';
 
@@ -30,6 +30,7 @@ describe('a tuning of examples/keepalived with a slow advert_int', function () {
   this.timeout('50m');
   const files = edited(filesOf('keepalived'), 'keepalived.conf', 'advert_int 1', 'advert_int 3');
   const folder = join(folderWith(below('slow-web', files)), 'slow-web');
+  after(() => lab('down', 'slow-web', '--purge'));
 
   it('shows the untried patch in a dry run', async () => {
     const { status, stdout, stderr } = await lab('tune', folder, '--ride-out', '1.5', '--dry-run');
@@ -38,11 +39,15 @@ describe('a tuning of examples/keepalived with a slow advert_int', function () {
     expect(stdout).to.match(/\+ +advert_int 1$/m);
   });
 
-  it('rehearses its plan, and writes a patch that applies, and that shortens the stall', async () => {
+  it('rehearses its plan on the twin that exists, and writes a patch that applies, and that shortens the stall', async () => {
     const small = ['--set', 'drbd.size=32', '--set', 'probe.intervalMs=500'];
+    expect((await lab('up', folder, ...small)).status).to.equal(0);
+    await lab('down', 'slow-web');
     const goal = ['--ride-out', '1.5', '--max-stall', '80%'];
     const { status, stdout, stderr } = await lab('tune', folder, ...goal, '--json', ...small);
     expect(status, stderr.slice(-3000) + stdout.slice(0, 1000)).to.equal(0);
+    expect(stderr).to.not.include('provision');
+    expect(readdirSync(join(workFolder, '.lab', 'slow-web', 'snapshots'))).to.deep.equal(['healthy']);
     const { files: written, ...json } = JSON.parse(stdout) as { files: { patch: string; apply: string } };
     const { changes, proof, rehearsal } = Tuning.parse(json);
     expect(changes.map(({ set }) => set)).to.deep.equal([['advert_int=1']]);

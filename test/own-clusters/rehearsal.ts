@@ -77,6 +77,7 @@ export async function withPlan<T>(name: string, files: Files, set: string[], wor
     const runs = openRuns({
       runner,
       folder: await openTuningFolder(join(cwd, 'lab-results'), name),
+      usualLab: undefined,
       jobs: 1,
       limitSeconds: undefined,
       rideOutSeconds: null,

@@ -7,6 +7,7 @@ import { labDirectory, readLabJson } from '../../run/cluster/lab-folder.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import { frozenSettingsOf } from '../../run/cluster/live-settings.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
+import { removeLaterSnapshots } from '../../run/cluster/up.ts';
 import { observerVersion } from '../../run/observe/host-facts.ts';
 import { cameUp, cannotComeUp } from '../../run/record/came-up.ts';
 import { scenarioFiles, type Scenario } from '../../scenario.ts';
@@ -65,6 +66,8 @@ export interface Runs {
 export interface RunsOptions {
   runner: Runner;
   folder: TuningFolder;
+  /** A lab that other commands use too. The runs on its cluster take place there, and it outlives the tuning. */
+  usualLab: LabSpec | undefined;
   jobs: number;
   limitSeconds: number | undefined;
   /** Each run gets it as `pause.seconds`, so that its page advises no shorter detection. */
@@ -80,7 +83,7 @@ interface Task extends RunRequest {
 }
 
 export function openRuns(options: RunsOptions): Runs {
-  const { jobs, limitSeconds, timeLeft, progress, signal } = options;
+  const { usualLab, jobs, limitSeconds, timeLeft, progress, signal } = options;
   const labs = new Map<string, LabSpec>();
   const ready = new Set<string>();
   const failedStarts = new Map<string, Measured>();
@@ -142,20 +145,24 @@ export function openRuns(options: RunsOptions): Runs {
 
   return {
     measure: async (request) => {
-      if (request.after === undefined) return await once(taskOf(request));
-      const origin = taskOf(applyRequest(request.after.route));
+      const task = taskOf(request, usualLab);
+      if (request.after === undefined) return await once(task);
+      const origin = taskOf(applyRequest(request.after.route), usualLab);
       const applied = await once(origin);
       if (applied === undefined) return undefined;
       // There is no running cluster to change, but the patched files may give one.
-      if (!applied.outcome.cameUp) return await once(taskOf(request));
+      if (!applied.outcome.cameUp) return await once(task);
       if (!hasFrozen(applied)) return notReached(applied, request);
-      return await once(taskAfter(origin, request, request.after.settings), origin);
+      return await once(taskAfter(origin, task, request.after.settings), origin);
     },
     end: async ({ isFinished }) => {
       scheduler.skip(() => true, 'the tuning has ended');
       // An error has reached the caller of `measure` already.
       await scheduler.untilDone().catch(() => undefined);
-      for (const spec of labs.values()) await down(spec, { purge: isFinished });
+      for (const spec of labs.values()) {
+        await down(spec, { purge: isFinished && spec.name !== usualLab?.name });
+        if (isFinished) await removeLaterSnapshots(labDirectory(spec.home, spec.name));
+      }
       // In real time, the same run may end differently, so a later tuning makes its own.
       const all = await Promise.allSettled(known.values());
       const isReal = all.some(
@@ -175,11 +182,16 @@ function figuresOf(outcome: Outcome): string {
 
 const isTrial = ({ trialAt }: RunRequest): boolean => trialAt !== undefined;
 
+function builtFromOf(spec: LabSpec): string {
+  return JSON.stringify([buildHash(spec), spec.ownStack?.plan, frozenSettingsOf(spec)]);
+}
+
 /** Names the lab after what it is built from, so that variants which differ only in timers share one. */
-function taskOf(request: RunRequest): Task {
+function taskOf(request: RunRequest, usualLab: LabSpec | undefined): Task {
   const { spec, scenario, trialAt } = request;
-  const builtFrom = JSON.stringify([buildHash(spec), spec.ownStack?.plan, frozenSettingsOf(spec)]);
-  const name = `tune-${shortHash(builtFrom, 8)}`;
+  const builtFrom = builtFromOf(spec);
+  const isUsual = usualLab !== undefined && builtFromOf(usualLab) === builtFrom;
+  const name = isUsual ? usualLab.name : `tune-${shortHash(builtFrom, 8)}`;
   const { provider, settings } = spec;
   const machines = [provider.name, provider.copyOptions, observerVersion];
   const run = [
@@ -222,8 +234,7 @@ function hasSnapshot(task: Task): boolean {
 }
 
 /** Returns the task that starts from the snapshot of an earlier one, in the lab of that one. */
-function taskAfter(origin: Task, request: RunRequest, settings: Settings): Task {
-  const task = taskOf(request);
+function taskAfter(origin: Task, task: Task, settings: Settings): Task {
   const spec = { ...task.spec, name: origin.lab, snapshot: { name: snapshotOf(origin), settings } };
   return { ...task, spec, lab: origin.lab, key: shortHash(origin.key + task.key, 32) };
 }

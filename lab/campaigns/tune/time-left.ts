@@ -10,8 +10,8 @@ interface Run {
 /** Estimates the time of a tuning, and learns the pace of this host from the runs that have ended. */
 export interface TimeLeft {
   estimateOf: (run: Run) => Estimate;
-  /** Notes the runs that will be asked for later, on a cluster that is not changed yet. */
-  setUpcoming(runs: readonly Run[]): void;
+  /** Notes the runs that will be asked for later: a list for each cluster that is yet to be built or changed. */
+  setUpcoming(...clusters: (readonly Run[])[]): void;
   setWaiting(runs: readonly (Run & { lab: string })[], ready: ReadonlySet<string>): void;
   during<T>(run: Run, builds: boolean, work: () => Promise<T>): Promise<T>;
   /** Trials that the search has not asked for yet come on top. */
@@ -40,8 +40,9 @@ export function estimateTimeLeft(jobs: number, nowMs = () => performance.now()):
       runSeconds: pace() * usualOf(run),
       provisionSeconds: pace() * usualSeconds.build,
     }),
-    setUpcoming: (runs) => {
-      upcoming = runs.length === 0 ? 0 : usualSeconds.build + sum(runs.map(usualOf));
+    setUpcoming: (...clusters) => {
+      const builds = clusters.filter((runs) => runs.length > 0).length;
+      upcoming = builds * usualSeconds.build + sum(clusters.flat().map(usualOf));
     },
     setWaiting: (runs, ready) => {
       const unbuilt = new Set(runs.map(({ lab }) => lab).filter((lab) => !ready.has(lab)));

@@ -36,6 +36,8 @@ export interface TuningRequest {
   timeLeft: TimeLeft;
   /** Tells the user at once. */
   say: (text: string) => void;
+  /** Receives the result as soon as it is proven, if further runs follow that do not change the patch. */
+  onProven: (tuning: Tuning) => Promise<void>;
 }
 
 interface Proven {
@@ -58,7 +60,8 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
 
   // A twin also gets its undo and a reboot. Its plan takes about as long as a build.
   const ofRehearsal = original.spec.stack.twin === undefined ? [] : [{}, {}];
-  timeLeft.setUpcoming([...steps.flatMap(runsOf), ...ofRehearsal]);
+  const ofFenceTrial = subject.fenceDevice === undefined ? [] : [{ trialAt: 0 }, {}];
+  timeLeft.setUpcoming([...steps.flatMap(runsOf), ...ofRehearsal], ofFenceTrial);
   // The runs of the unchanged cluster use the cores that the trials leave.
   const goal = await goalInSeconds(request, plan, original);
   const searched = search({ subject, original: original.spec, goal, crash: steps[0].scenario, runs, say });
@@ -68,17 +71,14 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
     // Begin the proof of the changes without waiting for the other side.
     searched.then(async ({ changes }) => {
       const variant = await subject.variant(changes);
-      timeLeft.setUpcoming([]);
+      timeLeft.setUpcoming(ofFenceTrial);
       await Promise.all([rehearsalRuns(runs, variant), measureSide(runs, plan, 'after', variant)]);
     }),
   ]);
   const proven = await proveOrRevise({ ...request, subject, goal }, plan, { original, before }, choice);
 
   const crashes = proven.proof[0]?.before ?? [];
-  const [rehearsal, withFencing] = await Promise.all([
-    rehearse(runs, proven.variant, crashes),
-    tryFencing(request, goal, choice.changes),
-  ]);
+  const rehearsal = await rehearse(runs, proven.variant, crashes);
 
   const { spec, flaws, instructions, whyNoPlan } = proven.variant;
   const judged = verdictOf({
@@ -93,7 +93,7 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
   });
   const fullRuns = proven.after.flat().filter(({ outcome }) => !outcome.isTrial);
   const offers = offersAfter(fullRuns.map(({ record }) => record));
-  return {
+  const tuning: Tuning = {
     schema: 2,
     ...identityOf(original.spec),
     goal,
@@ -107,7 +107,7 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
     instructions: choice.changes.length === 0 || judged.verdict === 'unknown' ? null : instructions,
     rehearsal,
     startCostSeconds: choice.changes.length === 0 ? null : startCostOf(proven.proof),
-    withFencing,
+    withFencing: null,
     dropped: choice.dropped.map(({ change, why }) => ({ ...described(change), why })),
     offers: offers
       .filter(({ setting }) => subject.whyKeepDetection === undefined || !isDetection(setting?.name))
@@ -117,6 +117,12 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
     assumptions: subject.assumptions,
     took: { searchSeconds, seconds: elapsedSeconds() },
   };
+  timeLeft.setUpcoming();
+  if (subject.fenceDevice === undefined || tuning.verdict === 'unknown') return tuning;
+
+  await request.onProven(tuning);
+  const withFencing = await tryFencing(request, goal, choice.changes);
+  return { ...tuning, withFencing, took: { searchSeconds, seconds: elapsedSeconds() } };
 }
 
 const isDetection = (setting = ''): boolean => phases.detect.settings?.includes(setting) === true;

@@ -9,6 +9,7 @@ import { usualDeviceSeconds } from '../../own-cluster/fence-agents.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
 import { resourcesOf } from '../../own-cluster/resources.ts';
 import { placeText } from '../../own-cluster/source.ts';
+import { buildHash } from '../../run/cluster/description.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { resolveSettings, withAssignments } from '../../stack/settings.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
@@ -78,6 +79,8 @@ function unchangedTwins(
   { configurations }: OwnCluster,
 ): Record<'before' | 'toChange', LabSpec> {
   const toChange = { ...spec, settings: withAssignments(spec, agentSettings(configurations, [])) };
+  // The usual twin may exist already.
+  if (buildHash(toChange) === buildHash(spec)) return { before: spec, toChange: spec };
   const bugs = bugsToCorrect(configurations, []).map((name) => packagedBugs[name]);
   const isSame = bugs.every(
     (bug) => correctsAgents(spec.settings, bug) === correctsAgents(toChange.settings, bug),

@@ -23,6 +23,7 @@ import { scenarioNamed } from '../registry/scenarios.ts';
 import { styleOf, withProgress } from '../terminal/progress.ts';
 import { filesSubject } from './files-subject.ts';
 import { stackSubject } from './stack-subject.ts';
+import { usualLabOf } from './usual-lab.ts';
 import { jobsOf, withRunner } from '../workers/runner.ts';
 import { workersView } from '../workers/view.ts';
 import { printCandidate, reportTuning, saveTuning } from './results.ts';
@@ -82,16 +83,23 @@ export async function tuneCluster(
     return;
   }
   const folder = await openTuningFolder(resolve(context.cwd, options.out), spec.stack.name);
-  const tuning = await runTuning(
-    context,
-    options,
-    { spec, folder, limitSeconds },
-    { subject, goal, maxStallPercent, steps },
-  );
-  await saveTuning(tuning, folder.path);
-  await reportTuning(context, options, tuning, folder.path);
-  await updateHomePage(context, options.out);
-  context.exitWith(exitCode[tuning.verdict]);
+  let saved: Tuning | undefined;
+  const save = async (tuning: Tuning): Promise<void> => {
+    await saveTuning(tuning, folder.path);
+    saved = tuning;
+  };
+  try {
+    const place = { spec, folder, limitSeconds, save };
+    const tuning = await runTuning(context, options, place, { subject, goal, maxStallPercent, steps });
+    await save(tuning);
+    context.exitWith(exitCode[tuning.verdict]);
+  } finally {
+    // What is proven is shown even if a later run was interrupted.
+    if (saved !== undefined) {
+      await reportTuning(context, options, saved, folder.path);
+      await updateHomePage(context, options.out);
+    }
+  }
 }
 
 /** Returns undefined for a goal in seconds. */
@@ -134,13 +142,14 @@ interface Place {
   spec: LabSpec;
   folder: TuningFolder;
   limitSeconds: number | undefined;
+  save: (tuning: Tuning) => Promise<void>;
 }
 
 /** The frozen clusters of an unfinished tuning are kept, so that it can continue without building them again. */
 function runTuning(
   context: CliContext,
   options: TuneOptions,
-  { spec, folder, limitSeconds }: Place,
+  { spec, folder, limitSeconds, save }: Place,
   request: Pick<TuningRequest, 'subject' | 'goal' | 'maxStallPercent' | 'steps'>,
 ): Promise<Tuning> {
   return withProgress(context, options, async (progress) => {
@@ -156,6 +165,7 @@ function runTuning(
       const runs = openRuns({
         runner,
         folder,
+        usualLab: await usualLabOf(spec),
         jobs,
         limitSeconds,
         rideOutSeconds,
@@ -163,8 +173,12 @@ function runTuning(
         progress: view,
         signal,
       });
+      const onProven = async (tuning: Tuning): Promise<void> => {
+        await save(tuning);
+        view.note('the result is saved; lab now tries a fence device, which Ctrl-C skips');
+      };
       try {
-        const tuning = await tune({ ...request, runs, timeLeft, say: view.note });
+        const tuning = await tune({ ...request, runs, timeLeft, say: view.note, onProven });
         await runs.end({ isFinished: tuning.verdict !== 'unknown' });
         return tuning;
       } catch (error) {

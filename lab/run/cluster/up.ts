@@ -230,8 +230,8 @@ async function provision(startup: Startup, directory: string): Promise<HealthyLa
   }
 }
 
-/** These rest on the disks of the healthy snapshot, which is about to be replaced. */
-async function removeLaterSnapshots(directory: string): Promise<void> {
+/** Removes the snapshots that runs have made. They rest on the disks of the healthy one. */
+export async function removeLaterSnapshots(directory: string): Promise<void> {
   const folder = join(directory, 'snapshots');
   for (const name of await readdir(folder).catch(() => []))
     if (name !== healthySnapshot) await rm(join(folder, name), { recursive: true, force: true });

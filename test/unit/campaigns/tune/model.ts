@@ -29,6 +29,7 @@ export interface World {
   subject?: Partial<Subject>;
   /** Receives what the tuning says while it runs. */
   said?: string[];
+  onProven?: (tuning: Tuning) => void;
   flaws?: (changes: readonly Change[]) => Flaw[];
   /** When clients try again, unless portblock wakes them. */
   retries?: number[];
@@ -173,6 +174,7 @@ export async function tuneModel(tools: Tools, world: World): Promise<Tuning & { 
     ],
     maxStallPercent: world.maxStallPercent,
     say: (text) => world.said?.push(text),
+    onProven: (proven) => Promise.resolve(world.onProven?.(proven)),
     runs,
     timeLeft: estimateTimeLeft(1),
   });

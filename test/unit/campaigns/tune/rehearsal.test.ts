@@ -118,6 +118,20 @@ describe('the rehearsal of a tuning', function () {
       /\nfencing-race +5.0 s, fails never-two-active +5.0 s, pass\n/,
     );
   });
+
+  it('hands over the proven patch before it builds a twin with a fence device', async () => {
+    const fenceDevice = { change: 'add a fence device', purpose: 'flaw' } as const;
+    const asked: RunRequest[] = [];
+    const fenceRuns = () => asked.filter(({ title }) => title.includes('fence device')).length;
+    const handedOver: unknown[] = [];
+    const { instructions } = await tuned({
+      subject: { fenceDevice },
+      asked,
+      onProven: (proven) => handedOver.push([proven.instructions, proven.rehearsal?.verdict, fenceRuns()]),
+    });
+    expect(handedOver).to.deep.equal([[instructions, 'pass', 0]]);
+    expect(fenceRuns()).to.equal(2);
+  });
 });
 
 describe('the cost of a stage', () => {
