@@ -35,6 +35,8 @@ export function mochaCommand(scope: Scope, folder: string, pattern?: string): st
   ];
 }
 
+const ofOtherStacks = 'one failover of (?!heartbeat-sarge |pacemaker-nfs )';
+
 /** What users would miss most comes first. */
 export function suitesOf(scope: Scope): Suite[] {
   const inRealTime = (title: string, folder: string, pattern?: string): Suite => ({
@@ -62,6 +64,7 @@ export function suitesOf(scope: Scope): Suite[] {
     },
     yielding('planted losses on NFS', 'calibration', 'planted faults: NFSv3'),
     yielding('commands and nights', 'e2e'),
+    yielding('a failover of each other stack', 'stacks', ofOtherStacks),
     yielding('own clusters: audit and twins', 'own-clusters', '(?!a tuning of)'),
     inRealTime('the packaged agents, and a change plan', 'agents'),
     // The test of the memory takes over an hour.
@@ -78,7 +81,7 @@ export function suitesOf(scope: Scope): Suite[] {
     yielding('a split brain of pacemaker-centos7', 'failover', 'pacemaker-centos7 '),
     yielding('a tuning', 'own-clusters', 'a tuning of'),
     yielding('the other planted faults, and real causes', 'calibration', '(?!planted faults: NFSv3)'),
-    yielding('every stack, example and finding', 'stacks'),
+    yielding('every stack, example and finding', 'stacks', `(?!${ofOtherStacks})`),
     yielding('every agent on a twin', 'twins'),
     inRealTime('the election of keepalived', 'keepalived'),
     inRealTime('network rules in guests', 'network', '(?!.*sch_netem)'),
