@@ -10,8 +10,17 @@ import * as needs from './needs.ts';
 
 /** The tests start these servers in namespaces, so apt must not start them on the host. */
 const servers = new Map([
-  ['postgres', needs.postgresNeeds],
-  ['drills', [...needs.patroniNeeds, ...needs.pgbouncerNeeds, ...needs.mariadbNeeds, ...needs.webNeeds]],
+  ['postgres', needs.twinWriterNeeds],
+  [
+    'drills',
+    [
+      ...needs.twinWriterNeeds,
+      ...needs.patroniNeeds,
+      ...needs.pgbouncerNeeds,
+      ...needs.mariadbNeeds,
+      ...needs.webNeeds,
+    ],
+  ],
 ]);
 const groups = new Map([
   ...servers,

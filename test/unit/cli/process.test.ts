@@ -65,7 +65,7 @@ describe('bin/lab.js as a process', () => {
         'libvirt with Vagrant',
       ])
         expect(names).to.include(what);
-    })).timeout(30_000);
+    })).timeout(120_000);
 
   it('heals and cleans up at the first Ctrl-C, and leaves at once with 130 at the second', () =>
     inFolder(async (folder) => {

@@ -7,6 +7,8 @@ import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { UsageError } from '../../../lab/util/errors.ts';
 import { withEffectsOfName } from '../../../lab/store/migrations/older-effects.ts';
 import { event } from '../../fakes/cluster-events.ts';
+import { fakeLab } from '../../fakes/lab.ts';
+import { expectGolden } from '../../golden.ts';
 import { inFolder, runLab } from '../cli/run-lab.ts';
 
 const standing = { ttlMs: 1000 };
@@ -57,6 +59,22 @@ describe('the faults that can be typed', () => {
       // A fault that is newer than its effects has no entry.
       if (older !== undefined) expect(effects, name).to.deep.equal(older);
     }
+  });
+
+  it('inject and heal themselves inside a machine with the commands of their golden file', async () => {
+    const place = placeOn('heartbeat-sarge');
+    const sections: string[] = [];
+    for (const { name, make } of namedFaults) {
+      const fault = make(needed[name]?.(place) ?? {}, place, standing);
+      if (fault.healsInside !== true) continue;
+      const { lab, machine } = fakeLab(() => ({ stdout: '0' }));
+      const signal = AbortSignal.timeout(20_000);
+      const context = { lab, node: 'nfs01', consoleFromByte: 0, signal, tell: () => undefined };
+      await fault.inject(context);
+      await fault.heal(context);
+      sections.push(`## ${name}`, ...machine('nfs01').executed.map(({ command }) => command));
+    }
+    expectGolden('plans/faults.txt', `${sections.join('\n\n')}\n`);
   });
 
   for (const { name } of stacks)

@@ -1,5 +1,6 @@
 // Any change of what a cluster is built from, or of the commands with which scenarios repair it, shows
 // as a difference in test/golden/plans/.
+import { readdirSync } from 'node:fs';
 import { stringify } from 'yaml';
 import { stacks } from '../../../lab/cli/registry/stacks.ts';
 import { serversOf } from '../../../lab/machines/topology.ts';
@@ -8,7 +9,7 @@ import { renderMarkdown } from '../../../lab/stack/plans/markdown.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings, Stack } from '../../../lab/stack.ts';
 import { expectGolden } from '../../golden.ts';
-import { filesOf } from '../../own-clusters/files.ts';
+import { filesOf, published } from '../../own-clusters/files.ts';
 import { storedTools } from '../audit/stored-tools.ts';
 import { planOf } from '../stack/plans/plan-of.ts';
 import { plannedTwin } from './twin/planned-twin.ts';
@@ -23,8 +24,23 @@ function operatorText(stack: Stack, settings: Settings): string {
   return stringify(JSON.parse(JSON.stringify(stack.faultTargets(settings), withCommands)), { lineWidth: 0 });
 }
 
+/** Returns each step of a runbook, without the machines on which it runs. */
+const stepsOf = (runbook: string): string[] =>
+  runbook
+    .replaceAll(/^## .*\n/gm, '')
+    .split(/^\*\*.*?:\*\* /m)
+    .slice(1)
+    .map((step) => step.trim());
+
 describe('the whole plan', function () {
   const tools = storedTools(this, 'whole-plans');
+
+  async function twinOf(name: string) {
+    const { stack, settings } = await plannedTwin(tools, filesOf(name));
+    const runbook = renderMarkdown(stack.plan(settings, { authkeys: '<authkeys>' }));
+    // A twin is named after its temporary folder.
+    return { runbook: runbook.replaceAll(stack.name, 'my-cluster'), operator: operatorText(stack, settings) };
+  }
 
   for (const stack of stacks)
     for (const { edition } of editionsOf(stack))
@@ -39,10 +55,19 @@ describe('the whole plan', function () {
 
   for (const [manager, name] of Object.entries(clusterByManager))
     it(`of a twin with ${manager} is that of its golden file`, async () => {
-      const { stack, settings } = await plannedTwin(tools, filesOf(name));
-      const runbook = renderMarkdown(stack.plan(settings, { authkeys: '<authkeys>' }));
-      // A twin is named after its temporary folder.
-      expectGolden(`plans/twin-${manager}.txt`, runbook.replaceAll(stack.name, 'my-cluster'));
-      expectGolden(`plans/twin-${manager}.operator.txt`, operatorText(stack, settings));
+      const { runbook, operator } = await twinOf(name);
+      expectGolden(`plans/twin-${manager}.txt`, runbook);
+      expectGolden(`plans/twin-${manager}.operator.txt`, operator);
     });
+
+  it('of every other twin has only the further steps of their golden file', async function () {
+    this.timeout('5m');
+    const shown = Object.values(clusterByManager);
+    const fixtures = readdirSync(new URL('../../fixtures/clusters', import.meta.url));
+    const firstTwinOf = new Map<string, string>();
+    for (const name of new Set([...shown, ...published, ...fixtures]))
+      for (const step of stepsOf((await twinOf(name)).runbook)) firstTwinOf.getOrInsert(step, name);
+    const further = [...firstTwinOf].filter(([, name]) => !shown.includes(name));
+    expectGolden('plans/twin-others.txt', further.map(([step, name]) => `**${name}:** ${step}\n`).join('\n'));
+  });
 });
