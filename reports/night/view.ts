@@ -112,6 +112,8 @@ function cellView(cell: NightCell, id: string, report: NightReport) {
     /** The median stall tonight, and in the accepted history; null if no stall was measured. */
     medianSeconds: distributionOf(judged.now)?.median ?? null,
     beforeSeconds: distributionOf(judged.before)?.median ?? null,
+    /** Tonight's median stall in the worst of the other windows, such as a failback; 0 if there is none. */
+    otherSeconds: longestOtherStall(measured),
     history: report.history.get(cell.key) ?? [],
     // The results of recent nights, whether they were accepted or not.
     trend: report.trend.get(cell.key) ?? [],
@@ -119,6 +121,14 @@ function cellView(cell: NightCell, id: string, report: NightReport) {
       .filter((each) => each.cell === cell.key)
       .map(({ repeats, why }) => ({ repeats, why })),
   };
+}
+
+function longestOtherStall(runs: readonly RunView[]): number {
+  const windows = runs.flatMap(({ summary }) => summary?.windows ?? []);
+  const medians = [...Map.groupBy(windows, ({ name }) => name).values()].map(
+    (same) => distributionOf(same.flatMap(({ stallSeconds }) => stallSeconds ?? []))?.median ?? 0,
+  );
+  return Math.max(0, ...medians);
 }
 
 const sortRank = { regression: 0, notice: 1, improvement: 2 };

@@ -10,7 +10,8 @@ import { verdictWords, type CellView, type NightView } from '../view.ts';
 
 const title = 'Stacks and scenarios';
 const howToRead =
-  "Each cell shows tonight's median stall, its change from the accepted history, the verdict, and the medians of the last nights. – means that the stack is not tested with this scenario.";
+  "Each cell shows tonight's median stall, its change from the accepted history, any longer stall of the same runs, the verdict, and the medians of the last nights. – means that the stack is not tested with this scenario.";
+const notablyLongerSeconds = 1;
 
 /** The table of stacks and scenarios. A terminal that is too narrow for it gets a line for each cell. */
 export function matrixSection({ cells, rows, scenarios, cellsInRow }: NightView): Content {
@@ -45,13 +46,14 @@ function matrixCell(cell: CellView | undefined): Text {
   ];
 }
 
-/** Returns the median stall and its change, e.g. `77.2 s +26 % `. */
-function figuresOf({ judged: { shift }, medianSeconds }: CellView): Text {
+/** Returns the median of the first stall and its change, and any longer one: `7.2 s +26 % (worst 108 s) `. */
+function figuresOf({ judged: { shift }, medianSeconds, otherSeconds }: CellView): Text {
   if (medianSeconds === null) return only('page', styled('median', '–'));
   return [
     styled('median', shortSeconds(medianSeconds)),
     ' ',
     shift !== null && `${signedPercent(shift.share)} `,
+    otherSeconds >= medianSeconds + notablyLongerSeconds && `(worst ${shortSeconds(otherSeconds)}) `,
   ];
 }
 

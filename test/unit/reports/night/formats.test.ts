@@ -25,6 +25,21 @@ function readCsv(text: string): string[][] {
 }
 
 describe('the summary of a night', () => {
+  it('does not hide a long stall behind a short first one', () => {
+    const report = nightReport({
+      cells: [{ stack: 's', scenario: 'boot', now: [10], verdict: 'unchanged' }],
+    });
+    const withSecondStall = (stallSeconds: number) => {
+      const runs = report.runs.map((run) => ({
+        ...run,
+        windows: [{ name: 'return', stallSeconds, phases: [] }],
+      }));
+      return renderNightText({ ...report, runs }, { width: 100, colour: false });
+    };
+    expect(withSecondStall(108)).to.include('10.0 s (worst 108 s)');
+    expect(withSecondStall(3)).to.not.include('worst');
+  });
+
   it('names a check that has become unknown in runs that were measured', () => {
     const report = exampleNight();
     const run = report.runs.find(({ broken }) => broken === null);
