@@ -64,7 +64,9 @@ export function suitesOf(scope: Scope): Suite[] {
     },
     yielding('planted losses on NFS', 'calibration', 'planted faults: NFSv3'),
     yielding('commands and nights', 'e2e'),
-    yielding('a failover of each other stack', 'stacks', ofOtherStacks),
+    // Two suites, so that one core does not get all of them.
+    yielding('a failover of the other stacks with Pacemaker', 'stacks', `${ofOtherStacks}pacemaker-`),
+    yielding('a failover of each remaining stack', 'stacks', `${ofOtherStacks}(?!pacemaker-)`),
     yielding('own clusters: audit and twins', 'own-clusters', '(?!a tuning of)'),
     inRealTime('the packaged agents, and a change plan', 'agents'),
     // The test of the memory takes over an hour.
