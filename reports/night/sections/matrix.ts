@@ -10,7 +10,8 @@ import { verdictWords, type CellView, type NightView } from '../view.ts';
 
 const title = 'Stacks and scenarios';
 const howToRead =
-  "Each cell shows tonight's median stall, its change from the accepted history, any longer stall of the same runs, the verdict, and the medians of the last nights. – means that the stack is not tested with this scenario.";
+  "Each cell shows tonight's median stall, its change from the accepted history, any longer stall of the same runs, " +
+  'the verdict, and the medians of the last nights. – means that the stack is not tested with this scenario.';
 const notablyLongerSeconds = 1;
 
 /** The table of stacks and scenarios. A terminal that is too narrow for it gets a line for each cell. */
