@@ -10,7 +10,16 @@ export type { Topology } from './lab/machines/topology.ts';
 export type { Capability, Lab } from './lab/provider.ts';
 export type { FaultEffects } from './lab/results/events/fault-effects.ts';
 export type { RunRecord } from './lab/results/record.ts';
-export type { AwaitedEvent, AwaitedState, Look, Scenario, Stage, WindowRequest } from './lab/scenario.ts';
+export type {
+  AwaitedEvent,
+  AwaitedState,
+  BasicStage,
+  Look,
+  PortableScenario,
+  Scenario,
+  Stage,
+  WindowRequest,
+} from './lab/scenario.ts';
 export type { ClusterState, ServerState } from './lab/results/state/cluster-state.ts';
 export type { Secrets, Setting, Settings, Stack } from './lab/stack.ts';
 export type { ClusterModel } from './provisioners/model/cluster-model.ts';

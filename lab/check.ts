@@ -1,4 +1,5 @@
 import { messageOf } from './util/errors.ts';
+import type { Harm } from './results/harms.ts';
 import { CheckResult, type RunRecord, type Verdict } from './results/record.ts';
 
 export interface Judgement {
@@ -13,6 +14,8 @@ export interface Judgement {
  */
 export interface Check {
   name: string;
+  /** What its failure shows. Reports, hunts and tunings go by this, and not by the name. */
+  harm?: Harm;
   judge(record: RunRecord): Judgement;
 }
 
@@ -24,6 +27,7 @@ export function judge(record: RunRecord, checks: readonly Check[]): CheckResult[
   return checks.map((check) => {
     try {
       const { data } = CheckResult.strip().safeParse({ name: check.name, ...check.judge(record) });
+      if (data?.verdict === 'fail' && check.harm !== undefined) return { ...data, harm: check.harm };
       if (data !== undefined) return data;
       throw new Error(
         "judge must return { verdict: 'pass', 'fail' or 'unknown', message }, and not be async",

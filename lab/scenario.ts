@@ -4,9 +4,9 @@ import type { Fault } from './fault.ts';
 import type { Capability, Lab } from './provider.ts';
 import type { EventKind } from './results/events/event-kinds.ts';
 import type { ClusterState } from './results/state/cluster-state.ts';
-import type { Timeouts, Settings, Stack } from './stack.ts';
+import type { AnyStack, Timeouts, Settings, Stack } from './stack.ts';
 import type { EventLabel } from './results/events/event-labels.ts';
-import type { ProjectScenario } from './project-scenario.ts';
+import { serversOf, type Topology } from './machines/topology.ts';
 
 /**
  * A sequence of faults and waits that runs while the clients write. Its checks then judge the record of the
@@ -18,23 +18,60 @@ export interface Scenario {
   /** The question that the scenario answers, on one line. */
   readonly question: string;
   readonly needs: readonly Capability[];
-  /** Returns the reason why the scenario does not apply to this cluster, or undefined if it does. */
+  /** Returns the reason why the scenario does not apply to a cluster that lab builds, or undefined if it does. */
   unsuited?(cluster: { stack: Stack; settings: Settings }): string | undefined;
   /** For a scenario in YAML: each step as lab has understood it. */
   readonly stepsInWords?: readonly string[];
-  run(stage: Stage): Promise<void>;
+  readonly run: (stage: Stage) => Promise<void>;
   readonly checks: readonly Check[];
-  /** The same on a user's Vagrant project. Absent if it needs knowledge of the cluster's software. */
-  readonly onProject?: ProjectScenario;
 }
+
+/** A scenario that needs no model of the cluster, so that it also runs on a user's Vagrant project. */
+export interface PortableScenario extends Scenario {
+  readonly withoutModel: WithoutModel;
+  readonly run: (stage: BasicStage) => Promise<void>;
+}
+
+/** What lab must know of a scenario before it starts the writers in a Vagrant project. */
+export interface WithoutModel {
+  /**
+   * The servers that it breaks. A client on one of them is left out, because its writer would go down too.
+   * `named`: it names its machines itself, whichever server is active.
+   */
+  readonly breaks: 'active' | 'standby' | 'all' | 'named';
+  /** True if it needs a second server. */
+  readonly needsPeer?: true;
+  /**
+   * Returns a fault of each kind that needs programs in the guests, so that lab can name a missing one beforehand.
+   * @throws UsageError if the scenario does not apply to these machines
+   */
+  readonly faults?: (topology: Topology) => Fault[];
+  /**
+   * Present if it cuts a server off, whose side then gets a writer too. With `takesClient`, that can be a client
+   * whose machine is cut off as well.
+   */
+  readonly cutsOff?: (roles: Roles) => { server: string; takesClient: boolean };
+}
+
+/** The servers' roles when a scenario begins. */
+export type Roles = Record<'active' | 'standby', string>;
+
+export const isPortable = (scenario: Scenario): scenario is PortableScenario =>
+  'withoutModel' in scenario && scenario.withoutModel !== undefined;
 
 /** Returns the reason why a scenario does not apply to a cluster, or undefined if it does. */
 export function whyUnsuited(
   scenario: Scenario,
-  cluster: { stack: Stack; settings: Settings },
+  { stack, settings }: { stack: AnyStack; settings: Settings },
 ): string | undefined {
-  if (cluster.stack.project === undefined) return scenario.unsuited?.(cluster);
-  return scenario.onProject === undefined ? "it needs knowledge of the cluster's software" : undefined;
+  if (stack.project === undefined) return scenario.unsuited?.({ stack, settings });
+  if (!isPortable(scenario)) return "it needs knowledge of the cluster's software";
+  const { breaks, needsPeer = false } = scenario.withoutModel;
+  // A project has no machines until they have been started once.
+  if (needsPeer && serversOf(stack.topology()).length === 1) return 'it needs two servers in lab.yaml';
+  if (breaks === 'all' && stack.usesOnlyServers())
+    return 'it takes every server down, and no target is used on another machine';
+  return undefined;
 }
 
 /** Where each of the user's own scenarios was loaded from. */
@@ -95,8 +132,11 @@ export interface Stage {
    * of the run.
    */
   readonly serviceOn: (node: string, options?: { timeoutMs?: number }) => Promise<void>;
-  /** Waits until the replicas are connected and up to date. */
-  readonly redundant: (options?: { timeoutMs?: number }) => Promise<void>;
+  /**
+   * Waits until the replicas are connected and up to date. On a Vagrant project, the command `healthy` stands
+   * for that. Set `isReliedOn` before a fault that only a redundant cluster can survive.
+   */
+  readonly redundant: (options?: { timeoutMs?: number; isReliedOn?: boolean }) => Promise<void>;
   /**
    * Waits until every client is back on schedule, so that no write is left out of the measurement. Gives up
    * early, with a note in the record, if a client writes too slowly to catch up.
@@ -135,7 +175,31 @@ export interface Stage {
   readonly writerReturns: (client: string) => Promise<void>;
   /** Waits while the clients write. */
   readonly observe: (ms: number) => Promise<void>;
+  /**
+   * Does the slow part of injecting these faults, and waits until the clients have got over that. Call it before
+   * their window. Absent where the machines have no such work to do.
+   */
+  readonly prepare?: (faults: readonly { fault: Fault; node: string }[]) => Promise<void>;
+  /** The machine whose writer belongs to the side of a server that the scenario cuts off. */
+  readonly cutOffMachine?: string | undefined;
 }
+
+/** The members of a stage that need a model of the cluster. */
+type OfModel =
+  | 'timeouts'
+  | 'faultTargets'
+  | 'failsBack'
+  | 'serviceOn'
+  | 'caughtUp'
+  | 'settled'
+  | 'bothActive'
+  | 'state'
+  | 'writerReturns';
+
+/** The stage of any cluster whose machines lab controls. What needs a model of the cluster may be absent. */
+export type BasicStage = Omit<Stage, OfModel> & Partial<Pick<Stage, OfModel>>;
+
+export const hasModel = (stage: BasicStage): stage is Stage => stage.faultTargets !== undefined;
 
 /** A period whose stalls are measured. Heal faults inside a window, so that recovery is measured, too. */
 export type WindowRequest = ServiceMoves | ServiceStays;

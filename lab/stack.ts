@@ -186,9 +186,21 @@ interface StackIdentity {
   readonly title: string;
   /** The cluster of the how-to article that the stack is based on. `lab` prints it, but cannot run it. */
   readonly period?: Blueprint & { article: Citation };
-  /** Present if the user's own Vagrantfile builds the cluster. Most other members then throw. */
-  readonly project?: VagrantProject;
+  /** Tells a stack that lab builds from a `ProjectStack`. */
+  readonly project?: undefined;
 }
+
+/** A cluster that the user's own Vagrantfile builds. lab has neither a plan nor a model of it. */
+export interface ProjectStack
+  extends StackSettings, Pick<Stack, 'name' | 'title' | 'topology' | 'health' | 'logFiles'> {
+  readonly project: VagrantProject;
+  /** Returns true if every target is used on one of the servers. */
+  usesOnlyServers(): boolean;
+  /** Returns the machines, or undefined if they are not running. */
+  attach(): Promise<Lab | undefined>;
+}
+
+export type AnyStack = Stack | ProjectStack;
 
 export interface Citation {
   title: string;

@@ -1,14 +1,14 @@
 import { halt } from '../lab/faults/halt.ts';
-import type { Scenario } from '../lab/scenario.ts';
+import type { PortableScenario } from '../lab/scenario.ts';
 import { serverReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
-import { lossBy } from './parts/on-project.ts';
 
-export const hardHalt: Scenario = {
+export const hardHalt: PortableScenario = {
   name: 'hard-halt',
   title: 'The active server is halted with halt -f, then boots again',
   question: 'How long do clients wait when the active server dies, and when it comes back?',
   needs: halt.needs,
+  withoutModel: { breaks: 'active' },
 
   async run(stage) {
     const victim = await stage.active();
@@ -24,5 +24,4 @@ export const hardHalt: Scenario = {
   },
 
   checks: usualChecks,
-  onProject: lossBy(halt, ['is halted', 'comes back']),
 };

@@ -1,38 +1,28 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
-import { UsageError } from '../lab/util/errors.ts';
-import { failOver, rejoin } from './parts/on-project.ts';
-import { usualChecks } from './parts/usual-checks.ts';
-import { serversOf } from '../lab/machines/topology.ts';
+import { serverFails, serverReturns } from './parts/recovery.ts';
+import { portableScenario } from './parts/usual-checks.ts';
 
-const onlyForProjects = 'it is for Vagrant projects; here lab compares the replicas after every scenario';
-
-export const secondFailure: Scenario = {
+export const secondFailure = portableScenario({
   name: 'second-failure',
   title: 'A server loses power and returns; then the one that took over loses power',
   question: 'Did redundancy really return, so that the cluster survives the next failure with every write?',
   needs: ['power'],
-  unsuited: () => onlyForProjects,
-  run: () => Promise.reject(new UsageError(onlyForProjects)),
-  checks: usualChecks,
+  unsuited: () => 'it is for Vagrant projects; here lab compares the replicas after every scenario',
+  withoutModel: { breaks: 'active', needsPeer: true },
 
-  onProject: {
-    hasVictim: true,
-    faults: (topology) => {
-      if (serversOf(topology).length > 1) return [powerOff()];
-      throw new UsageError('second-failure needs two servers', 'list them as servers in lab.yaml');
-    },
-    async run(stage, first) {
-      const firstCut = [{ fault: powerOff(), node: first }];
-      await failOver(stage, firstCut, `${first} has no power`);
-      const { servers } = stage;
-      const second = (await stage.active()) ?? servers[(servers.indexOf(first) + 1) % servers.length] ?? '';
-      await rejoin(stage, firstCut, `${first} has power again`);
-      await stage.resynced();
-      // It stays off while the writes are read back, because it could supply those that the others lack.
-      stage.window('second failover', `${second} has no power`);
-      await stage.inject(powerOff(), second);
-      await stage.rest();
-    },
+  async run(stage, first) {
+    const firstCut = powerOff();
+    await serverFails(stage, [firstCut], first, `${first} has no power`);
+    const second = await stage.active();
+    await serverReturns(stage, firstCut, first, `${first} has power again`);
+    await stage.redundant({ isReliedOn: true });
+    // It stays off while the writes are read back, because it could supply those that the others lack.
+    await stage.window(
+      { name: 'second failover', title: `${second} has no power`, from: second, cause: 'node-lost' },
+      async () => {
+        await stage.inject(powerOff(), second);
+        await stage.clientsWrite();
+      },
+    );
   },
-};
+});

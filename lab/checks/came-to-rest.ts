@@ -6,6 +6,7 @@ import type { Check } from '../check.ts';
  */
 export const cameToRest: Check = {
   name: 'came-to-rest',
+  harm: 'never-at-rest',
   judge({ events }) {
     const event = events.findLast(({ kind }) => kind === 'never-at-rest' || kind === 'moved-unmeasured');
     if (event === undefined) return { verdict: 'pass', message: 'the cluster came to rest' };

@@ -5,6 +5,7 @@ import { inSeconds } from '../results/figures.ts';
 /** Fails a measurement whose last outage never ended, however short it was until then. */
 export const clientsResume: Check = {
   name: 'clients-resume',
+  harm: 'no-service',
   judge(record) {
     if (record.clients.length === 0) return { verdict: 'unknown', message: 'no client was measured' };
     const blocked = gapsOfRun(record).filter(({ open }) => open);

@@ -7,6 +7,7 @@ import { hasUntestedLocks } from '../results/clients/lock-wait.ts';
  */
 export const locksKept: Check = {
   name: 'locks-kept',
+  harm: 'lost-lock',
   judge({ locks, settings, clients }) {
     if (hasUntestedLocks({ locks, clients }))
       return {

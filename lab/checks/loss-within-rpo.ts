@@ -8,6 +8,7 @@ import { noAcknowledgedWriteLost } from './no-acknowledged-write-lost.ts';
 /** With `--rpo`, this takes the place of `no-acknowledged-write-lost`. */
 export const lossWithinRpo: Check = {
   name: 'loss-within-rpo',
+  harm: 'lost-writes',
   judge(record) {
     const { clients, measurement } = record;
     const { rpoSeconds = 0 } = measurement ?? {};

@@ -2,7 +2,6 @@ import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import { isOwnClient, machineOf } from '../results/clients/own-client.ts';
 import type { ClientResult, RunRecord, Load } from '../results/record.ts';
 import { inSeconds, sum } from '../results/figures.ts';
-import { isOfProject } from '../results/measurement.ts';
 
 /** The largest acceptable uncertainty of a clock, given that phases are reported in tenths of a second. */
 const clockLimitMs = 50;
@@ -55,14 +54,14 @@ export const measurementSound: Check = {
     // Ignore writes that were due while the writers were starting up, i.e. before `schedule-kept`.
     const started = record.events.find(({ source, kind }) => source === 'lab' && kind === 'schedule-kept');
     return combineJudgements([
-      ...(record.measurement === undefined || isOfProject(record) ? [judgeHost(record)] : []),
+      ...(record.kind === 'real' ? [] : [judgeHost(record)]),
       ...judgeLoad(record, firstFaultMs),
       judgeClocks(record),
       ...record.clients
         .filter(({ name }) => !isOwnClient(name))
         .map((client) =>
           judgeSchedule(
-            record.measurement === undefined ? client : withSkippedWrites(client),
+            record.kind === 'built' ? client : withSkippedWrites(client),
             started?.atMs ?? 0,
             firstFaultMs,
           ),
@@ -159,8 +158,8 @@ function busyHost({ steal, others }: Load, { when, fromMs, toMs }: Period): stri
   return messages;
 }
 
-function judgeClocks({ clocks, clients, measurement }: RunRecord): Judgement {
-  const limitMs = measurement === undefined ? clockLimitMs : remoteClockLimitMs;
+function judgeClocks({ clocks, clients, kind }: RunRecord): Judgement {
+  const limitMs = kind === 'built' ? clockLimitMs : remoteClockLimitMs;
   const unread = clients.find(
     ({ name }) => !clocks.some((clock) => clock.node === machineOf(name) && clock.readings > 0),
   );

@@ -23,6 +23,7 @@ const kinds = ['address', 'announcement', 'service', 'replica'] as const;
  */
 export const neverTwoActive: Check = {
   name: 'never-two-active',
+  harm: 'two-active',
   judge(record) {
     const { tenures: periods, events, clients } = record;
     const overlaps = longestOfEach(overlapsOf(periods));

@@ -13,6 +13,7 @@ import { writesData, type ClientResult, type ReadBack } from '../results/record.
  */
 export const noAcknowledgedWriteLost: Check = {
   name: 'no-acknowledged-write-lost',
+  harm: 'lost-writes',
   judge(record) {
     const { unseenLoss } = record;
     const clients = record.clients.filter((client) => writesData(client, record));

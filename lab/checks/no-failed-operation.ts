@@ -11,6 +11,7 @@ import { cutOffClientOf } from '../results/clients/stalls-outside-windows.ts';
  */
 export const noFailedOperation: Check = {
   name: 'no-failed-operation',
+  harm: 'failed-writes',
   judge(record) {
     const { faults, locks } = record;
     const clients = record.clients.filter(({ name }) => name !== cutOffClientOf(record));

@@ -4,6 +4,7 @@ import { fencingsInReturn } from '../results/events/mutual-fencing.ts';
 /** Fails if two servers have switched each other off, even if the service came back after their boot. */
 export const noMutualFencing: Check = {
   name: 'no-mutual-fencing',
+  harm: 'mutual-fencing',
   judge({ events }) {
     if (events.length === 0) return { verdict: 'unknown', message: 'no node was observed' };
     const [first] = fencingsInReturn(events);

@@ -4,6 +4,7 @@ import { databasesOf } from '../results/clients/who-answered.ts';
 /** Checks that the hosts of a real database form one cluster at the end. */
 export const onePrimary: Check = {
   name: 'one-primary',
+  harm: 'two-active',
   judge(record) {
     const databases = databasesOf(record).filter(({ hosts }) => hosts.length > 1);
     const split = databases

@@ -6,6 +6,7 @@ import { problemsOf, toleratedProblemsOf } from '../results/cluster/health.ts';
  */
 export const redundancyRestored: Check = {
   name: 'redundancy-restored',
+  harm: 'needs-operator',
   judge({ final }) {
     if (final === null || final.health.length === 0)
       return { verdict: 'unknown', message: 'the health of the cluster was not checked at the end' };

@@ -3,6 +3,7 @@ import type { Check } from '../check.ts';
 /** Checks that all replicas have the same blocks at the end of the run. */
 export const replicasIdentical: Check = {
   name: 'replicas-identical',
+  harm: 'replicas-differ',
   judge({ final, events }) {
     const replicas = final?.replicas ?? null;
     if (replicas === null) {

@@ -5,7 +5,6 @@ import { historyOf, periodsOf } from '../explain/history/history.ts';
 import { loopUntilRepair } from '../explain/loops/loop-at-repair.ts';
 import { takenDownByCluster } from '../explain/history/owed-service.ts';
 import { hitsFencing } from '../results/events/fault-effects.ts';
-import { isOfProject } from '../results/measurement.ts';
 
 /**
  * Fails if the service was still down, or kept restarting, when lab began its final repair, although a server
@@ -14,12 +13,13 @@ import { isOfProject } from '../results/measurement.ts';
  */
 export const serviceReturns: Check = {
   name: 'service-returns',
+  harm: 'no-service',
   judge(record) {
     const outage = stallsUntilRepair(record)[0] ?? loopUntilRepair(record);
     if (outage === undefined) return { verdict: 'pass', message: "no client was waiting for lab's repair" };
     const { startMs, endMs } = outage;
     // lab cannot see whether a server of the user's has current data.
-    if (isOfProject(record))
+    if (record.kind === 'project')
       return { verdict: 'fail', message: 'the cluster had not restored the service when lab stepped in' };
     const history = historyOf(record);
     const atRepair = periodsOf(history, startMs, endMs).at(-1);

@@ -8,6 +8,7 @@ import { unseenRoles } from './parts/unseen-roles.ts';
  */
 export const serviceStays: Check = {
   name: 'service-stays',
+  harm: 'needless-takeover',
   judge(record) {
     const periods = record.tenures.filter(({ of }) => of === 'address' || of === 'replica');
     if (periods.length === 0) return { verdict: 'unknown', message: 'no active server was seen' };

@@ -13,6 +13,7 @@ import { becauseIn } from '../explain/outages.ts';
  */
 export const stallWhenOwed: Check = {
   name: 'stall-when-owed',
+  harm: 'long-stall',
   judge(record) {
     if (record.windows.length === 0) return { verdict: 'unknown', message: 'no stall was measured' };
     const limit = maxStallIn(record);

@@ -14,9 +14,10 @@ import { highest } from '../results/figures.ts';
  */
 export const stallWithinBudget: Check = {
   name: 'stall-within-budget',
+  harm: 'long-stall',
   judge(record) {
     if (record.windows.length === 0) return { verdict: 'unknown', message: 'no stall was measured' };
-    if (record.measurement !== undefined) return judgeRecoveryTime(record);
+    if (record.kind !== 'built') return judgeRecoveryTime(record);
     const outside = stallsOutside(record);
     const judgements = record.windows.flatMap((window) => judgeWindow(window, record, outside));
     const strayStall = outside.find((stall) => stall.window === null);

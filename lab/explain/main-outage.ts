@@ -11,7 +11,7 @@ import { outagesOf, type Outage } from './outages.ts';
 export const stallChecks = ['stall-within-budget', 'stall-when-owed'];
 
 export const failedStallCheck = ({ checks }: RunRecord): boolean =>
-  checks.some(({ name, verdict }) => verdict === 'fail' && stallChecks.includes(name));
+  checks.some(({ harm }) => harm === 'long-stall');
 
 /**
  * Returns the outage that a report is mainly about: the longest one that exceeded its limit, or else the

@@ -54,7 +54,7 @@ export function phaseNameOf({ claim, phaseClaim }: StallPart, { stall, parts }: 
   if (claim !== undefined) return phaseClaim?.phase ?? 'trouble';
   const isShort = !stall.open && stall.endMs - stall.startMs <= 1000 * toleratedSeconds;
   // On a real cluster, lab may see nothing of a quick failover but the operations that have failed.
-  const hasFailed = stall.measurement !== undefined && failedWritesIn(stall).length > 0;
+  const hasFailed = stall.kind !== 'built' && failedWritesIn(stall).length > 0;
   return parts.length === 1 && isShort && !hasFailed ? 'write' : 'unexplained';
 }
 

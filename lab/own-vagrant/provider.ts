@@ -1,16 +1,13 @@
 import type { Capability, Provider } from '../provider.ts';
 import type { VagrantProject } from '../stack/vagrant-project.ts';
 import { UsageError } from '../util/errors.ts';
-import { isProjectRunning } from './machines/life-cycle.ts';
-import { readKnownMachines } from './machines/known-machines.ts';
-import { openProjectLab } from './machines/project-lab.ts';
 import {
   commonHypervisor,
   createdMachines,
   definedMachines,
   type HypervisorName,
 } from './machines/vagrant.ts';
-import { notBuiltByLab } from './stack.ts';
+import type { ProjectSpec } from '../run/cluster/spec.ts';
 import type { ProviderChoice } from '../machines/host/candidates.ts';
 
 const capabilities: ReadonlySet<Capability> = new Set([
@@ -21,32 +18,15 @@ const capabilities: ReadonlySet<Capability> = new Set([
   'network-rules',
 ]);
 
-/** Lets commands reach the machines of a project. It cannot replace or destroy them. */
-export function projectProvider(project: VagrantProject, name: Provider['name']): Provider {
-  const refuse = notBuiltByLab(project);
-  return {
-    name,
-    capabilities,
-    resumesUp: true,
-    up: refuse,
-    restore: refuse,
-    destroy: refuse,
-    attach: async () => {
-      const known = readKnownMachines(project);
-      return known !== undefined && (await isProjectRunning(project))
-        ? openProjectLab(project, known)
-        : undefined;
-    },
-  };
-}
+export const projectProvider = (name: Provider['name']): ProjectSpec['provider'] => ({ name, capabilities });
 
 export async function providerOfProject(
   project: VagrantProject,
   asked: ProviderChoice | undefined,
   signal: AbortSignal,
-): Promise<{ provider: Provider; choice: ProviderChoice }> {
+): Promise<{ provider: ProjectSpec['provider']; choice: ProviderChoice }> {
   const choice = await hypervisorOf(project, asked, signal);
-  return { provider: projectProvider(project, choice.name), choice };
+  return { provider: projectProvider(choice.name), choice };
 }
 
 /**

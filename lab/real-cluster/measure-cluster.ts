@@ -1,4 +1,6 @@
+import { makeRun } from '../run/make-run.ts';
 import { startJournal } from '../run/observe/journal.ts';
+import type { MadeRun } from '../run/record/save-record.ts';
 import { untilAllWrite, untilOnSchedule } from '../run/writers/writer-waits.ts';
 import { awaitAll } from '../util/concurrent.ts';
 import { formatDuration } from '../util/time/duration.ts';
@@ -19,16 +21,14 @@ import {
 } from './clients/workloads.ts';
 import { clientOutputIn, type ClientOutput } from './command/client-output.ts';
 import { outputCautions } from './command/output-cautions.ts';
-import { conclude, type Conclusion, type Running } from './conclude.ts';
-import { startFaultCommand, type RunningFaultCommand } from './fault-command.ts';
+import type { Running } from './conclude.ts';
+import type { Measured } from './measured-storage.ts';
+import { realSite, waitForOperator, type RealSite } from './real-site.ts';
 import { mountCautions } from './record/cautions.ts';
-import type { Observations } from './record/observations.ts';
 import type { LocalFolders, MeasureRequest, Operator } from './request.ts';
 import { readServerFacts, type ServerFacts } from './servers/server-facts.ts';
 import { serverMachine } from './servers/server-machine.ts';
 import { serverWatch, type ServerWatch } from './servers/watch-servers.ts';
-import { watchUntilEnd, type Watch } from './watch-clients.ts';
-import { signalThatCutShort } from './when-to-end.ts';
 
 /** The machines of a measurement, once lab has shown that it can use them. */
 interface Prepared extends Pick<Running, 'readers'> {
@@ -36,6 +36,8 @@ interface Prepared extends Pick<Running, 'readers'> {
   serverFacts: ServerFacts[];
   testsLock: boolean;
 }
+
+export type MeasuredCluster = MadeRun & { measured: Measured };
 
 /**
  * Measures a real cluster while the operator breaks it. However that ends, lab then removes what it has put
@@ -47,17 +49,17 @@ export async function measureCluster(
   request: MeasureRequest,
   operator: Operator,
   folders: LocalFolders,
-): Promise<Observations> {
+): Promise<MeasuredCluster> {
   const { progress } = operator;
   const visits: Visit[] = [];
   let servers: ServerWatch | undefined;
   const leave = async (): Promise<string[]> => {
-    const [, ...leftovers] = await Promise.all([servers?.stop(), ...visits.map((visit) => visit.leave())]);
+    const leaving = visits.splice(0).map((visit) => visit.leave());
+    const [, ...leftovers] = await Promise.all([servers?.stop(), ...leaving]);
     return leftovers.flat();
   };
-  let command: RunningFaultCommand | undefined;
+  let site: RealSite | undefined;
   let clientOutput: ClientOutput | undefined;
-  let seen: Omit<Observations, 'leftovers' | 'command' | 'clientOutputFile'>;
   try {
     const prepared = await progress.step('check the machines', () => prepare(request, visits, operator));
     const measured = { clients: prepared.clients, servers: request.servers };
@@ -71,18 +73,14 @@ export async function measureCluster(
     servers = serverWatch(request.access, prepared.serverFacts, prepared.clients, journal);
     const running = await startMeasuring(request, prepared, { journal, servers, clientOutput }, operator);
     await writeForRpo(request, operator);
-    const { end } = operator.begin();
-    const beganMs = journal.nowMs();
-    if (commandFolder !== undefined) command = startFaultCommand(request, commandFolder, journal, progress);
-    seen = { request, ...running, beganMs, ...(await measure(request, running, operator, { command, end })) };
+    site = realSite({ request, operator, running, commandFolder, clientOutput, leave });
+    return { ...(await makeRun(site, waitForOperator, { progress, signal: operator.abandon })), measured };
   } catch (error) {
     for (const leftover of await leave()) progress.note(leftover);
-    for (const caution of outputCautions(command?.state() ?? null, clientOutput?.file))
+    for (const caution of outputCautions(site?.faultCommand() ?? null, clientOutput?.file))
       operator.warn(caution);
     throw error;
   }
-  const leftovers = await progress.step('clean up', leave);
-  return { ...seen, leftovers, command: command?.state() ?? null, clientOutputFile: clientOutput?.file };
 }
 
 /**
@@ -182,35 +180,4 @@ async function writeForRpo(
       `write for ${formatDuration(Math.ceil(leadSeconds))} more before the fault, to cover the RPO`,
       () => pause(1000 * leadSeconds, abandon),
     );
-}
-
-async function measure(
-  request: MeasureRequest,
-  running: Running,
-  operator: Operator,
-  { command, end }: Pick<Watch, 'command' | 'end'>,
-): Promise<Conclusion & Pick<Observations, 'endedBy' | 'cutShortBy'>> {
-  const { journal, writers, callers, servers } = running;
-  const inspecting = new AbortController();
-  servers.inspectOutages(
-    (writers.length > 0 ? writers : callers).map(({ writer }) => writer),
-    inspecting.signal,
-  );
-  const endedBy = await watchUntilEnd({
-    request,
-    journal,
-    clients: [...writers, ...callers],
-    servers,
-    command,
-    operator,
-    end,
-  });
-  const hasMoreToCome =
-    request.forMs !== undefined || (command !== undefined && command.endedMs === undefined);
-  const skip = operator.conclude();
-  skip.addEventListener('abort', () => {
-    inspecting.abort();
-  });
-  const conclusion = await conclude(request, running, operator.progress, skip);
-  return { endedBy, cutShortBy: signalThatCutShort(operator.signals, hasMoreToCome), ...conclusion };
 }

@@ -105,7 +105,6 @@ export const SeenTakeover = z.strictObject({
 });
 export type SeenTakeover = z.infer<typeof SeenTakeover>;
 
-/** What only a measurement of a real cluster has. */
 export const Measurement = z.strictObject({
   /** The user's `--name` and `--note`. */
   name: z.string().nullable(),
@@ -129,14 +128,3 @@ export const Measurement = z.strictObject({
   leftovers: z.array(z.string()),
 });
 export type Measurement = z.infer<typeof Measurement>;
-
-/** Returns true for a run on a user's Vagrant project: a measurement in which lab has caused the faults. */
-export function isOfProject({
-  measurement,
-  provider,
-}: {
-  measurement?: Measurement | undefined;
-  provider: string;
-}): boolean {
-  return measurement !== undefined && (provider === 'libvirt' || provider === 'virtualbox');
-}

@@ -7,16 +7,20 @@ import { FailingStretch, Samples } from './clients/stall.ts';
 import { TimelineEvent } from './events/timeline.ts';
 import { Proviso, TwinFacts } from './cluster/twin-facts.ts';
 import { highest } from './figures.ts';
+import { Harm } from './harms.ts';
 import { Measurement, noLimitTerm } from './measurement.ts';
 import { FaultEffects } from './events/fault-effects.ts';
 
 export { Samples };
 
 /** Version of the record's schema. lab migrates older records and rejects newer ones. */
-export const recordSchema = 20;
+export const recordSchema = 21;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
+
+export const RunKind = z.enum(['built', 'project', 'real']);
+export type RunKind = z.infer<typeof RunKind>;
 
 /** A part of a stall. The seconds of all observed phases add up to the stall, to the millisecond. */
 export const Phase = z.strictObject({
@@ -305,6 +309,8 @@ export const CheckResult = z.strictObject({
   name: z.string(),
   verdict: Verdict,
   message: z.string(),
+  /** The harm that a failure shows; absent if the check has not failed, or states none. */
+  harm: Harm.optional(),
   /** Set if this result summarises the checks of one service. */
   service: z.string().optional(),
 });
@@ -319,6 +325,10 @@ export const RunRecord = z.strictObject({
   schema: z.literal(recordSchema),
   /** The name of the run, unique in its folder. */
   id: z.string(),
+  /** Where it ran: on a cluster that lab has built, on a user's Vagrant project, or on a real cluster. */
+  kind: RunKind,
+  /** Present for a trial of a tuning, which lab ends on purpose after its first window. */
+  isTrial: z.literal(true).optional(),
   stack: z.string(),
   edition: z.enum(['period', 'current']),
   provider: z.string(),
@@ -333,7 +343,7 @@ export const RunRecord = z.strictObject({
   twin: TwinFacts.optional(),
   /** What the verdict rests on, besides the user's files; absent if there is nothing. */
   restsOn: z.array(Proviso).optional(),
-  /** Present if the run is a measurement of a real cluster. */
+  /** What lab has seen of a real cluster or a Vagrant project. */
   measurement: Measurement.optional(),
   cluster: ClusterFacts,
   /** The arguments of `lab scenario` that repeat the run; absent if there are none, as for a real cluster. */

@@ -137,7 +137,7 @@ export type Goal = z.infer<typeof Goal>;
 
 /** The contents of tuning.json, and the output of `lab tune --json`. */
 export const Tuning = z.strictObject({
-  schema: z.literal(2),
+  schema: z.literal(3),
   stack: z.string(),
   /** The user's files; null for a stack that is not a twin. */
   path: z.string().nullable(),

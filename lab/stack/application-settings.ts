@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Platform } from '../machines/platforms/platform.ts';
-import type { Setting, Settings, Stack } from '../stack.ts';
+import type { AnyStack, Setting, Settings, Stack } from '../stack.ts';
 import type { Workload } from '../probe.ts';
 
 const command = z.string('must be a shell command').trim().min(1).max(10_000);
@@ -125,8 +125,8 @@ export const writesToMount = ({ kind }: Workload): boolean => kind.endsWith('-ap
  * Returns why the requested background load cannot run on a cluster; undefined if it can, or if no load was
  * requested.
  */
-export function whyNoLoad(stack: Stack, settings: Settings): string | undefined {
-  if (!('load' in settings)) return undefined;
+export function whyNoLoad(stack: AnyStack, settings: Settings): string | undefined {
+  if (stack.project !== undefined || !('load' in settings)) return undefined;
   const workloads = stack.services(settings).map(({ workload }) => workload);
   return workloads.some(writesToMount) ? undefined : 'the clients have no mount for the load to write to';
 }

@@ -9,7 +9,7 @@ export function ensureRunsOnArch(
   arch: string,
   { stack, settings }: { stack: Stack; settings: Settings },
 ): void {
-  if (arch !== 'arm64' || stack.project !== undefined) return;
+  if (arch !== 'arm64') return;
   if ((stack.topology(settings).serialLines ?? []).length > 0)
     throw new HostError(
       `${stack.name} has a serial line, but ARM machines have no second serial port`,

@@ -1,5 +1,5 @@
 // A stack is its own `current` edition. Some also have a `period` edition, which is printed but never run.
-import type { Blueprint, Setting, Stack } from '../stack.ts';
+import type { AnyStack, Blueprint, Setting, Stack } from '../stack.ts';
 import { UsageError } from '../util/errors.ts';
 import type { Edition, SettingValue } from './plans/plan.ts';
 
@@ -17,12 +17,16 @@ export function editionsOf(stack: Stack): { edition: Edition; blueprint: Bluepri
 export function blueprintOf(stack: Stack, edition: Edition, where = ''): Blueprint {
   if (edition === 'current') return stack;
   if (stack.period !== undefined) return stack.period;
-  throw new UsageError(`${where}${stack.name} has no period edition`, 'choose from: current');
+  throw noPeriod(stack, where);
 }
 
+const noPeriod = ({ name }: AnyStack, where: string): UsageError =>
+  new UsageError(`${where}${name} has no period edition`, 'choose from: current');
+
 /** @throws UsageError unless the edition is `current` */
-export function ensureEditionRuns(stack: Stack, edition: Edition, where = ''): void {
-  if (blueprintOf(stack, edition, where) === stack) return;
+export function ensureEditionRuns(stack: AnyStack, edition: Edition, where = ''): void {
+  if (edition === 'current') return;
+  if (stack.project !== undefined || stack.period === undefined) throw noPeriod(stack, where);
   throw new UsageError(
     `${where}the period edition of ${stack.name} cannot run, because its tools are too old for lab`,
     `use the current edition; 'lab plan ${stack.name} --edition period' prints the steps of the period edition`,

@@ -4,9 +4,8 @@ import type { PhaseChange } from '../night/phases.ts';
 import { seesOnlyClients } from '../run/measurement.ts';
 import { failoverOptionsOf } from '../../lab/results/clients/mount-options.ts';
 import { shortSeconds } from '../../lab/results/figures.ts';
-import { isOfProject } from '../../lab/results/measurement.ts';
 
-const isReal = (record: RunRecord): boolean => record.measurement !== undefined && !isOfProject(record);
+const isReal = ({ kind }: RunRecord): boolean => kind === 'real';
 
 /** Returns true if one run measured a real cluster, and the other one ran in a lab. */
 export const isRealBesideLab = (a: RunRecord, b: RunRecord): boolean => isReal(a) !== isReal(b);

@@ -10,7 +10,7 @@ import { mainOutage } from '../../lab/explain/main-outage.ts';
 
 /** Says so if the main outage of a measurement includes writes that succeeded; otherwise empty. */
 export function onAndOffSentence(record: RunRecord): string {
-  const outage = record.measurement === undefined ? undefined : mainOutage(record);
+  const outage = record.kind === 'built' ? undefined : mainOutage(record);
   const client = record.clients.find(({ name }) => name === outage?.client);
   if (outage === undefined || client === undefined) return '';
   const operations = operationsOf(client.samples);
@@ -44,10 +44,10 @@ const meanings = new Map([
 ]);
 
 /** Counts the failed operations. The user's own client has a sentence of its own. */
-export function failedWritesSentence({ clients, measurement }: RunRecord): string {
+export function failedWritesSentence({ clients, kind }: RunRecord): string {
   const operations = Map.groupBy(
     clients.filter(({ name }) => !isOwnClient(name)),
-    ({ workload }) => (measurement === undefined ? 'write' : operationOf(workload)),
+    ({ workload }) => (kind === 'built' ? 'write' : operationOf(workload)),
   );
   const sentences = [...operations].flatMap(([operation, own]) => {
     const errors = sumByName(own.map((client) => client.errors));

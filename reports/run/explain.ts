@@ -180,7 +180,7 @@ export function cautionsOf(record: RunRecord): string[] {
   return [
     ...(accelerator === 'tcg' ? [emulated] : []),
     // In a real cluster, lab does not know when something was broken.
-    ...(record.measurement === undefined ? lateHeartbeats(record) : measurementCaveats(record)),
+    ...(record.kind === 'built' ? lateHeartbeats(record) : measurementCaveats(record)),
     ...faults
       .filter(({ provenAt }) => provenAt === null)
       .map(({ name, node }) => `Nothing shows that ${name} on ${node} took effect.`),

@@ -8,7 +8,6 @@ import {
 import { shortSeconds } from '../../lab/results/figures.ts';
 import { maxStallIn, type RunRecord } from '../../lab/results/record.ts';
 import { roundSeconds } from '../shared/figures.ts';
-import { isOfProject } from '../../lab/results/measurement.ts';
 
 /** Shows milliseconds if the figure would otherwise look like an objective that it has missed. */
 function figureInWords({ seconds, isLowerBound }: Figure, objectiveSeconds = NaN): string {
@@ -19,7 +18,7 @@ function figureInWords({ seconds, isLowerBound }: Figure, objectiveSeconds = NaN
 
 /** States the recovery time and the recovery point of a measurement, each with its objective. */
 export function objectiveSentences(record: RunRecord): string[] {
-  if (isOfProject(record)) return [projectLimitSentence(record)];
+  if (record.kind === 'project') return [projectLimitSentence(record)];
   const time = recoveryTimeOf(record);
   const point = recoveryPointOf(record);
   const isLossFree = point.figure?.seconds === 0;

@@ -10,7 +10,6 @@ import { counted } from '../../lab/util/text/counted.ts';
 import { listed, moment } from '../shared/figures.ts';
 import { seesOnlyClients, whatStalls } from './measurement.ts';
 import { failedStallCheck, mainOutage, budgetOf } from '../../lab/explain/main-outage.ts';
-import { isOfProject } from '../../lab/results/measurement.ts';
 import { confirmedFindings } from '../../lab/advice/confirmed-findings.ts';
 
 /**
@@ -78,7 +77,7 @@ export function stallSentences(record: RunRecord): { main: string[]; others?: st
  */
 function whenClause(outage: Outage, previous: Outage | undefined, record: RunRecord): string {
   const { windows, trigger, startMs, isClean, causes } = outage;
-  if (record.measurement !== undefined && !isOfProject(record)) return whenMeasured(outage, record);
+  if (record.kind === 'real') return whenMeasured(outage, record);
   const [window] = windows;
   const [subject = '', ...rest] = window?.title.split(' ') ?? [];
   const machines = ['both', ...Object.keys(record.versions), ...record.faults.map(({ node }) => node)];

@@ -1,6 +1,6 @@
 import { toleratedProblemsOf } from '../../lab/results/cluster/health.ts';
 import { unreadReplicas, whyUnchecked } from '../../lab/results/clients/missing-writes.ts';
-import { isTrial } from '../../lab/results/is-trial.ts';
+import { traitsOf } from '../../lab/results/harms.ts';
 import { isOwnClient } from '../../lab/results/clients/own-client.ts';
 import { hasUntestedLocks, longestLockWait } from '../../lab/results/clients/lock-wait.ts';
 import {
@@ -80,9 +80,7 @@ export function summarySentences(record: RunRecord): Summary {
   const soleFailures = applications.filter(({ verdict }) => verdict !== 'pass' && !hasOtherResult);
   const unchecked = uncheckedSentence(record);
   const isFailed = record.verdict === 'fail';
-  const hasFailedWrites = record.checks.some(
-    ({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail',
-  );
+  const hasFailedWrites = record.checks.some(({ harm }) => harm === 'failed-writes');
   const results = resultSentences(record);
   const lead = [
     ...soleFailures.map(({ message }) => sentence(message)),
@@ -101,7 +99,7 @@ export function summarySentences(record: RunRecord): Summary {
     isFailed ? unchecked : '',
     hasUntestedLocks(record) ? 'File locks were not tested, because NFS is not the main service.' : '',
     ...toleratedProblemsOf(record.final?.health ?? []).map(sentence),
-    ...(record.measurement === undefined ? [limitSentence(record)] : objectiveSentences(record)),
+    ...(record.kind === 'built' ? [limitSentence(record)] : objectiveSentences(record)),
     ...applications.filter((each) => !soleFailures.includes(each)).map(({ message }) => sentence(message)),
   ];
   return { lead: lead.filter((each) => each !== ''), rest: rest.filter((each) => each !== '') };
@@ -126,7 +124,7 @@ function resultSentences(record: RunRecord): Summary {
       rest: [...moreStalls, ...loops, repair, failure],
     };
   // The trouble says more than a check that has failed in consequence.
-  if (main === undefined && check !== undefined && outageChecks.includes(check.name) && troubles.length > 0) {
+  if (main === undefined && check !== undefined && followsOutage(check) && troubles.length > 0) {
     const opening = `${stalls.join(' ').replace(/\.$/, '')}, but the check ${check.name} fails.`;
     return { lead: [opening, ...troubles], rest: [...incidents, ...loops, ...moreStalls, repair, failure] };
   }
@@ -137,14 +135,7 @@ function resultSentences(record: RunRecord): Summary {
 
 const isDataSafe = (record: RunRecord): boolean => !hasLoss(record.clients) && twoActiveSeconds(record) === 0;
 
-/** The checks that fail as a consequence of an outage. */
-const outageChecks = [
-  'no-failed-operation',
-  'no-mutual-fencing',
-  'redundancy-restored',
-  'served-when-owed',
-  'service-returns',
-];
+const followsOutage = (check: CheckResult): boolean => traitsOf(check).followsOutage === true;
 
 /**
  * Unless data is in danger, a summary begins with the stall if that has failed the run, or if its sentence
@@ -154,10 +145,9 @@ function isStallFirst(record: RunRecord): boolean {
   const main = mainOutage(record);
   const hasCause = main?.isClean === false && main.causes.length > 0;
   const check = decidingCheck(record);
-  if (check !== undefined)
-    return (hasCause || (main?.unexplainedSeconds ?? 0) > 0) && outageChecks.includes(check.name);
+  if (check !== undefined) return (hasCause || (main?.unexplainedSeconds ?? 0) > 0) && followsOutage(check);
   // A run that passes has lost no more than its objective allows.
-  if (record.measurement !== undefined && record.verdict === 'pass') return true;
+  if (record.kind !== 'built' && record.verdict === 'pass') return true;
   return harmSentences(record).length === 0 || (isDataSafe(record) && (failedStallCheck(record) || hasCause));
 }
 
@@ -180,7 +170,7 @@ function decidingCheck(record: RunRecord): CheckResult | undefined {
   );
   // A fault that could not be healed is only a consequence if the cluster has failed too.
   const ofCluster = failed.find(({ name }) => name !== 'faults-proven');
-  return failed.find(({ name }) => name === 'no-failed-operation') ?? ofCluster ?? failed[0];
+  return failed.find(({ harm }) => harm === 'failed-writes') ?? ofCluster ?? failed[0];
 }
 
 /**
@@ -281,7 +271,7 @@ const trialSentence =
 
 /** Says why lost writes may have gone undetected; empty if all acknowledged writes were read back. */
 function uncheckedSentence(record: RunRecord): string {
-  if (isTrial(record)) return trialSentence;
+  if (record.isTrial === true) return trialSentence;
   if (record.clients.length > 0 && record.clients.every(({ name }) => isOwnClient(name))) return '';
   if (onlyConnects(record)) return 'These clients only send requests; no data was checked.';
   const clients = record.clients.filter((client) => client.acknowledged > 0 && writesData(client, record));

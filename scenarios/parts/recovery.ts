@@ -1,22 +1,23 @@
 import type { Fault } from '../../lab/fault.ts';
-import type { ServiceStays, Stage } from '../../lab/scenario.ts';
+import { hasModel, type BasicStage, type ServiceStays, type Stage } from '../../lab/scenario.ts';
+import { networksFor } from './networks.ts';
 import type { Steps } from './usual-checks.ts';
 import { hasReplicas, type OperatorCommand } from '../../lab/stack/fault-targets.ts';
 import { lacksDisk } from '../../lab/results/state/cluster-state.ts';
 
-export function othersThan({ servers }: Stage, server: string): string[] {
+export function othersThan({ servers }: BasicStage, server: string): string[] {
   return servers.filter((each) => each !== server);
 }
 
 /** Waits until every client writes again and is back on schedule. */
-export async function writersRecover(stage: Stage): Promise<void> {
+export async function writersRecover(stage: BasicStage): Promise<void> {
   await stage.clientsWrite();
-  await stage.caughtUp();
+  await stage.caughtUp?.();
 }
 
 /** Breaks the active server, and measures the stall until the clients write again. */
 export async function serverFails(
-  stage: Stage,
+  stage: BasicStage,
   faults: Fault[],
   server: string,
   title: string,
@@ -48,17 +49,18 @@ export async function moveService(stage: Stage, command: OperatorCommand, to: st
  * there is one.
  */
 export async function serverReturns(
-  stage: Stage,
+  stage: BasicStage,
   fault: Fault,
   server: string,
   title: string,
 ): Promise<void> {
   const peer = stage.peerOf(server);
-  const [name, cause] = stage.failsBack ? (['failback', 'planned'] as const) : (['rejoin', 'none'] as const);
+  const { failsBack = false } = stage;
+  const [name, cause] = failsBack ? (['failback', 'planned'] as const) : (['rejoin', 'none'] as const);
   await stage.window({ name, title, from: peer, cause }, async () => {
     await stage.heal(fault, server);
     await stage.redundant();
-    await stage.serviceOn(stage.failsBack ? server : peer);
+    await stage.serviceOn?.(failsBack ? server : peer);
     await writersRecover(stage);
   });
 }
@@ -67,15 +69,18 @@ export async function serverReturns(
  * Heals a server that may still believe it is active, and measures the stall until only one server is active.
  */
 export async function serverResumes(
-  stage: Stage,
+  stage: BasicStage,
   faults: Fault | Fault[],
   server: string,
   title: string,
 ): Promise<void> {
-  await stage.window({ name: 'return', title, from: stage.peerOf(server), cause: 'planned' }, async () => {
+  const name = hasModel(stage) ? 'return' : 'rejoin';
+  await stage.window({ name, title, from: stage.peerOf(server), cause: 'planned' }, async () => {
     for (const fault of [faults].flat()) await stage.heal(fault, server);
-    await stage.observe(stage.detectionMs);
-    await stage.settled();
+    if (hasModel(stage)) {
+      await stage.observe(stage.detectionMs);
+      await stage.settled();
+    }
     await stage.redundant();
     await writersRecover(stage);
   });
@@ -133,27 +138,32 @@ export function standbyLossOutage(
  * standby.
  */
 export async function loseReplica(
-  stage: Stage,
+  stage: BasicStage,
   fault: Fault,
   standby: string,
   label: WindowLabel,
 ): Promise<void> {
+  const outage = hasModel(stage) && outageWithoutReplica(stage, fault, standby);
+  await stage.window({ ...label, from: stage.peerOf(standby), cause: 'none', ...outage }, async () => {
+    await stage.inject(fault, standby);
+    await writersRecover(stage);
+  });
+}
+
+function outageWithoutReplica(
+  stage: Stage,
+  fault: Fault,
+  standby: string,
+): Pick<ServiceStays, 'outageMs' | 'outageEnds'> {
   const { replication } = stage.faultTargets();
   const waitsForFencing = fault.needs.includes('power') && mayWaitForFencing(stage);
   const outageMs = waitsForFencing ? withoutStandbyMs(stage, standby) : replication.silenceMs;
-  const from = stage.peerOf(standby);
-  await stage.window(
-    { ...label, from, cause: 'none', outageMs, outageEnds: lossEndsWith(stage) },
-    async () => {
-      await stage.inject(fault, standby);
-      await writersRecover(stage);
-    },
-  );
+  return { outageMs, outageEnds: lossEndsWith(stage) };
 }
 
 /** Heals what `loseReplica` broke, and measures the stall until both replicas are up to date. */
 export async function resyncReplica(
-  stage: Stage,
+  stage: BasicStage,
   fault: Fault,
   standby: string,
   label: WindowLabel,
@@ -190,17 +200,22 @@ interface TemporaryFault {
  * Returns the `run` of a scenario that injects a fault on the active server for a while, and expects the
  * service to stay there.
  */
-export function duringFault(faultOf: (server: string, stage: Stage) => TemporaryFault): Steps {
+export function duringFault<OfStage extends BasicStage = Stage>(
+  faultOf: (server: string, stage: OfStage) => TemporaryFault,
+): Steps<OfStage> {
   return async (stage, server) => {
     const { fault, forMs, window } = faultOf(server, stage);
-    await stage.window({ ...window, from: server, cause: 'none' }, async () => {
+    // Without a model, the titles of the windows become that of the run.
+    const title = hasModel(stage) ? window.title : `${window.title} for ${forMs / 1000} s`;
+    await stage.prepare?.([{ fault, node: server }]);
+    await stage.window({ ...window, title, from: server, cause: 'none' }, async () => {
       const { elapsedMs } = await stage.inject(fault, server);
       await stage.observe(Math.max(0, forMs - elapsedMs));
       await stage.heal(fault, server);
       await writersRecover(stage);
     });
     await stage.redundant();
-    await stage.serviceOn(server);
+    await stage.serviceOn?.(server);
   };
 }
 
@@ -231,9 +246,10 @@ export async function blockWritesToStandby(
  * Breaks every NIC that connects the active server to its clients, and heals them once the other server has
  * taken over.
  */
-export function cutOffFromClients(fault: (nic: string) => Fault, symptom: string): Steps {
+export function cutOffFromClients(fault: (nic: string) => Fault, symptom: string): Steps<BasicStage> {
   return async (stage, victim) => {
-    const nicFaults = stage.nicsOf(victim, stage.faultTargets().networks.service).map((nic) => fault(nic));
+    const nics = networksFor(stage, victim, 'service').flatMap((network) => stage.nicsOf(victim, network));
+    const nicFaults = nics.map((nic) => fault(nic));
     await serverFails(stage, nicFaults, victim, `${victim} ${symptom}`);
     await serverResumes(stage, nicFaults.toReversed(), victim, `${victim} is back`);
   };

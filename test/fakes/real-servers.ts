@@ -84,5 +84,14 @@ export function measuredRun(
   const takeovers = describeTakeovers(['s1', 's2'], evidence);
   const base = stalledRun([]);
   const cluster = { ...base.cluster, manager: manager.name, detectionMs, takeovers };
-  return { ...base, twin: undefined, measurement: exampleMeasurement(), settings, cluster, events, logs };
+  return {
+    ...base,
+    kind: 'real',
+    twin: undefined,
+    measurement: exampleMeasurement(),
+    settings,
+    cluster,
+    events,
+    logs,
+  };
 }

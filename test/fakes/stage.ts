@@ -1,5 +1,6 @@
 import type { FaultTargets } from '../../lab/stack/fault-targets.ts';
 import type { Stage } from '../../lab/scenario.ts';
+import { fakeTopology } from './lab.ts';
 
 const order = (title: string) => (node: string) => ({ node, title: `${title} ${node}`, command: title });
 
@@ -49,12 +50,7 @@ export function fakeStage(changes: Partial<Stage> = {}): { stage: Stage; calls: 
     failsBack: true,
     clients: ['sv01', 'sv02'],
     until: () => Promise.resolve({ servers: {} }),
-    topology: {
-      domain: 'lab',
-      networks: [{ name: 'lan', purpose: 'all of it', cidr: '192.168.33.0/24' }],
-      nodes: [],
-      serviceAddresses: [],
-    },
+    topology: fakeTopology,
     state: () => ({ servers: {} }),
     rest: call('rest'),
     baseline: call('baseline'),

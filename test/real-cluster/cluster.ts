@@ -4,7 +4,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { existingLab, specOf } from '../../lab/cli/labs/request.ts';
+import { builtStack } from '../../lab/cli/load/own-stack.ts';
+import { existingLab } from '../../lab/cli/labs/existing-lab.ts';
+import { specOf } from '../../lab/cli/labs/request.ts';
 import { serversOf } from '../../lab/machines/topology.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { attach } from '../../lab/run/cluster/life-cycle.ts';
@@ -40,7 +42,7 @@ export async function realCluster(stackName: string, given: Record<string, strin
   const signal = AbortSignal.timeout(600_000);
   const context = { cwd: workFolder, env, stdin, stdout, stderr, signal, exitWith: () => undefined };
   const spec = await specOf(await existingLab(context, { name, colour: false }), context);
-  const { stack, settings } = spec;
+  const { stack, settings } = builtStack(spec);
   const machines = await attach(spec, signal);
   const servers = serversOf(machines.topology).map((node) => node.name);
   const on = async (node: string, command: string) =>

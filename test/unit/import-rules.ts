@@ -11,9 +11,8 @@ export const mayImport: Readonly<Record<string, string>> = {
   'lab/stack.ts':
     'lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack',
   'lab/scenario.ts':
-    'lab/check.ts lab/fault.ts lab/stack/plans lab/project-scenario.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/results/state',
+    'lab/check.ts lab/fault.ts lab/machines lab/stack/plans lab/provider.ts lab/results lab/stack lab/stack.ts lab/results/state',
   'lab/rehearsed-plan.ts': 'lab/scenario.ts',
-  'lab/project-scenario.ts': 'lab/fault.ts lab/machines lab/results lab/stack',
   'lab/fault.ts': 'lab/provider.ts lab/results',
   'lab/check.ts': 'lab/results lab/util',
   'lab/probe.ts': 'lab/provider.ts lab/results',
@@ -55,7 +54,7 @@ export const mayImport: Readonly<Record<string, string>> = {
     'lab/own-cluster/audit lab/own-cluster/patch lab/own-cluster lab/software ' +
     'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   scenarios:
-    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/machines lab/project-scenario.ts lab/scenario.ts lab/software lab/stack lab/results/state lab/util ' +
+    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/machines lab/scenario.ts lab/software lab/stack lab/results/state lab/util ' +
     'lab/own-cluster/change-plan lab/rehearsed-plan.ts',
   'lab/faults': 'lab/machines/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
   'lab/checks': 'lab/check.ts lab/explain lab/results lab/results/state lab/util',
@@ -89,17 +88,20 @@ export const mayImport: Readonly<Record<string, string>> = {
   'lab/run/record':
     'lab/check.ts lab/checks lab/explain lab/probe.ts lab/provider.ts lab/results lab/results/state lab/run/analysis lab/run/cluster ' +
     'lab/run/observe lab/run/stage lab/run/writers lab/scenario.ts lab/software lab/stack lab/stack.ts lab/store lab/util',
+  // Every site is run by these two.
+  'lab/run/site.ts': 'lab/check.ts lab/results lab/run/observe lab/run/record',
+  'lab/run/make-run.ts': 'lab/results lab/run/observe lab/run/record lab/run/site.ts lab/util',
   'lab/run':
-    'lab/results lab/run/cluster lab/run/inspection lab/run/observe lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/store lab/util',
+    'lab/provider.ts lab/run/make-run.ts lab/run/site.ts lab/results lab/run/cluster lab/run/inspection lab/run/observe lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/store lab/util',
   // It may import no provider and no fault, so nothing that changes a machine is within its reach.
   'lab/real-cluster':
-    'lab/machines lab/own-cluster lab/probe.ts lab/results lab/results/state lab/run/analysis lab/run/inspection lab/run/observe lab/run/record lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
+    'lab/checks lab/run/make-run.ts lab/run/site.ts lab/machines lab/own-cluster lab/probe.ts lab/results lab/results/state lab/run/analysis lab/run/inspection lab/run/observe lab/run/record lab/run/writers lab/software lab/stack lab/stack.ts lab/util',
   // It joins the faults of a lab with the observers of a real cluster.
   'lab/own-vagrant':
-    'lab/checks lab/fault.ts lab/faults lab/machines lab/machines/host lab/machines/platforms lab/project-scenario.ts lab/provider.ts ' +
+    'lab/checks lab/fault.ts lab/faults lab/machines lab/machines/host lab/machines/platforms lab/provider.ts ' +
     'lab/providers lab/providers/libvirt lab/providers/vagrant lab/providers/vagrant/hypervisor.ts lab/providers/virtualbox ' +
     'lab/real-cluster lab/results lab/run lab/run/cluster lab/run/observe lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/stack.ts ' +
-    'lab/util provisioners',
+    'lab/run/make-run.ts lab/run/site.ts lab/util provisioners',
   'lab/campaigns/workers':
     'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/cluster lab/run/inspection ' +
     'lab/run/record lab/run/stage lab/rehearsed-plan.ts lab/scenario.ts lab/stack lab/stack.ts lab/util',
@@ -107,8 +109,8 @@ export const mayImport: Readonly<Record<string, string>> = {
   'lab/campaigns':
     'lab/campaigns/scheduler lab/results lab/run/record lab/run/stage lab/scenario.ts lab/stack lab/util',
   'lab/campaigns/hunt':
-    'lab/campaigns/scheduler lab/campaigns/workers lab/run/cluster lab/run/record lab/store ' +
-    'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/project-scenario.ts lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
+    'lab/campaigns/scheduler lab/campaigns/workers lab/machines lab/run/cluster lab/run/record lab/store ' +
+    'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
   'lab/campaigns/tune':
     'lab/advice lab/campaigns/scheduler lab/campaigns/workers lab/check.ts lab/checks lab/own-cluster lab/results lab/run/cluster ' +
     'lab/run/observe lab/run/record lab/rehearsed-plan.ts lab/scenario.ts lab/software lab/stack lab/stack.ts lab/store lab/util',

@@ -31,6 +31,7 @@ export const stepsTaken: Check = {
  */
 export const servedWhenOwed: Check = {
   name: 'served-when-owed',
+  harm: 'no-service',
   judge(record) {
     const window = record.windows.find(({ name }) => name === faultsWindow);
     if (window === undefined || stepsEndedMs(record) === undefined)

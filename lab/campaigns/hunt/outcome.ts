@@ -1,12 +1,11 @@
 import { faultsProven } from '../../checks/faults-proven.ts';
-import { noMutualFencing } from '../../checks/no-mutual-fencing.ts';
 import { serviceReturns } from '../../checks/service-returns.ts';
 import { digestOf } from '../../results/digest.ts';
 import { faultsWindow, stepsEndedMs } from '../../results/clients/final-repair.ts';
 import { Situation, causes } from '../../results/hunts/hunt-ids.ts';
 import { roles, type Role, type Step } from '../../results/hunts/hunt-steps.ts';
 import { violationKinds, type Violation, type Moment, type Outcome } from '../../results/hunts/hunt.ts';
-import { lossOf, type RunRecord } from '../../results/record.ts';
+import { lossOf, type CheckResult, type RunRecord } from '../../results/record.ts';
 import {
   defectOf,
   isBehind,
@@ -25,31 +24,19 @@ import { servedWhenOwed, skippedStep, stepsTaken } from './checks.ts';
 import { wasUnavoidable } from './unavoidable.ts';
 import { becauseIn } from '../../explain/outages.ts';
 import { causeIdOf } from './cause.ts';
-import { cameToRest } from '../../checks/came-to-rest.ts';
 
-const checkByViolation: Record<Violation['kind'], string> = {
-  'lost-writes': 'no-acknowledged-write-lost',
-  'two-active': 'never-two-active',
-  'replicas-differ': 'replicas-identical',
-  'kernel-crash': 'no-kernel-crash',
-  'failed-writes': 'no-failed-operation',
-  'lost-lock': 'locks-kept',
-  'no-service': 'served-when-owed',
-  'long-stall': 'stall-when-owed',
-  'needs-operator': 'redundancy-restored',
-};
-
-/** Further checks whose failure counts as a violation. */
-const violationByCheck: Record<string, Violation['kind']> = {
-  [cameToRest.name]: 'needs-operator',
-  [noMutualFencing.name]: 'no-service',
-};
+/**
+ * Returns the violation that a result shows. A hunt makes no finding of an outage that only `service-returns`
+ * objects to, such as one after the failure of a fence device.
+ */
+function violationIn({ name, harm }: CheckResult): Violation['kind'] | undefined {
+  if (name === serviceReturns.name || harm === 'needless-takeover') return undefined;
+  if (harm === 'mutual-fencing') return 'no-service';
+  return harm === 'never-at-rest' ? 'needs-operator' : harm;
+}
 
 const failureIn = ({ checks }: RunRecord, kind: Violation['kind']): string | undefined =>
-  checks.find(
-    ({ name, verdict }) =>
-      verdict === 'fail' && (name === checkByViolation[kind] || violationByCheck[name] === kind),
-  )?.message;
+  checks.find((check) => violationIn(check) === kind)?.message;
 
 /** A step that is timed relative to an event runs this long before or after the event. */
 const eventMarginSeconds = 0.05;
@@ -107,12 +94,10 @@ function whyInconclusive(record: RunRecord, eventNeverCame: boolean): string | u
     : skippedStep(record)
       ? [stepsTaken, faultsProven]
       : [];
-  // A hunt makes no finding of an outage that only `service-returns` objects to, such as one after the
-  // failure of a fence device.
   const relevant = checks.filter(({ name }) => name !== serviceReturns.name);
-  const inconclusiveCheck = relevant.find(({ name, verdict }) =>
+  const inconclusiveCheck = relevant.find(({ name, verdict, harm }) =>
     verdict === 'fail'
-      ? !Object.values(checkByViolation).includes(name)
+      ? !violationKinds.some((kind) => kind === harm)
       : verdict === 'unknown' && !mayBeUnknown.some((check) => check.name === name),
   );
   if (inconclusiveCheck !== undefined) return `${inconclusiveCheck.name}: ${inconclusiveCheck.message}`;

@@ -1,7 +1,8 @@
 import { basename, dirname } from 'node:path';
 import { Document, isSeq, type YAMLMap } from 'yaml';
 import { z } from 'zod';
-import { actionNames, scenarioOf } from './scenario.ts';
+import { scenarioOf } from './scenario.ts';
+import { actionNames } from './step-faults.ts';
 import { OwnStep, stepInWords, type Step } from '../../results/hunts/hunt-steps.ts';
 import type { Scenario } from '../../scenario.ts';
 import { readConfigFile } from '../../util/input/config-file.ts';

@@ -13,7 +13,7 @@ import { cellKey, type NightCell } from '../../results/nights/night.ts';
 import type { Provider } from '../../provider.ts';
 import { whyUnsuited, type Scenario } from '../../scenario.ts';
 import { checkedSettings, flattenSettings, resolveSettings } from '../../stack/settings.ts';
-import type { Settings, Stack } from '../../stack.ts';
+import type { Settings, AnyStack } from '../../stack.ts';
 import type { LoadedNightConfig } from './config.ts';
 import { excludes, exclusionsOf, type Exclusion } from './exclusions.ts';
 import { chosenVariants, listedVariants, nameOf, type Variant } from './variants.ts';
@@ -21,7 +21,7 @@ import { chosenVariants, listedVariants, nameOf, type Variant } from './variants
 /** A cell (one scenario on one stack with one set of settings) before its run time has been estimated. */
 export interface PlannedCell {
   cell: Omit<NightCell, 'estimate' | 'builtInFailure'>;
-  stack: Stack;
+  stack: AnyStack;
   scenario: Scenario;
   /** All settings of the stack, defaults included. */
   settings: Settings;
@@ -46,7 +46,7 @@ export interface NightOverrides {
 }
 
 export interface KnownParts {
-  stacks: readonly Stack[];
+  stacks: readonly AnyStack[];
   scenarios: readonly Scenario[];
   provider: Pick<Provider, 'name' | 'capabilities'>;
 }
@@ -156,7 +156,7 @@ function pairWithScenarios(
 function obstacleTo(
   scenario: Scenario,
   provider: KnownParts['provider'],
-  cluster: { stack: Stack; settings: Settings },
+  cluster: { stack: AnyStack; settings: Settings },
 ): { why: string; isUnsupported?: true } | undefined {
   const unsupported = whyUnsupported(provider, scenario.needs);
   if (unsupported !== undefined) return { why: unsupported, isUnsupported: true };
@@ -242,11 +242,12 @@ function settingsOf(
 /** Returns why the provider cannot run a cluster on this host; undefined if it can. */
 function refusalOf(
   provider: KnownParts['provider'],
-  cluster: { stack: Stack; settings: Settings },
+  { stack, settings }: { stack: AnyStack; settings: Settings },
 ): HostError | undefined {
+  if (stack.project !== undefined) return undefined;
   try {
-    ensureProviderSupports(provider, cluster.stack, cluster.settings);
-    if (provider.name !== 'qemu') ensureRunsOnArch(hostArch(), cluster);
+    ensureProviderSupports(provider, stack, settings);
+    if (provider.name !== 'qemu') ensureRunsOnArch(hostArch(), { stack, settings });
     return undefined;
   } catch (error) {
     if (error instanceof HostError) return error;

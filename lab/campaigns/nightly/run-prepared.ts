@@ -21,7 +21,7 @@ import { windowsOfAllServices } from '../../results/clients/service-windows.ts';
 import { cameUp, cannotComeUp } from '../../run/record/came-up.ts';
 import { runUnattended, type Runner } from '../workers/runner.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { AnySpec } from '../../run/cluster/spec.ts';
 import type { Stack } from '../../stack.ts';
 import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Durations } from '../../util/time/step-durations.ts';
@@ -81,7 +81,8 @@ async function runWith(
       if (planned === undefined) throw new TypeError(`${cell.key} is not planned`);
       const { stack, scenario, settings } = planned;
       const ownStack = host.ownStacks?.get(stack.name);
-      const spec: LabSpec = {
+      // The provider of a night will do for both kinds of stack.
+      const spec = {
         home,
         name,
         stack,
@@ -90,7 +91,7 @@ async function runWith(
         provider,
         maxStallSeconds: night.maxStallSeconds,
         isTemporary: true,
-      };
+      } as AnySpec;
       const record = await timed(durations, planned, display.progressOf(task), async (progress) => {
         // The records are read again for each run, because keeping those of all cells would take too much
         // memory.

@@ -1,5 +1,5 @@
 import { variantNameOf } from '../../results/nights/night.ts';
-import type { Stack } from '../../stack.ts';
+import type { AnyStack } from '../../stack.ts';
 import { ensureEditionRuns } from '../../stack/editions.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean, named } from '../../util/input/did-you-mean.ts';
@@ -9,7 +9,7 @@ import type { LoadedNightConfig, StackEntry } from './config.ts';
 /** A stack with its settings, and the path of its entry in nightly.yaml (`at`). */
 export interface Variant {
   entry: StackEntry;
-  stack: Stack;
+  stack: AnyStack;
   label: string | null;
   at: YamlPath;
 }
@@ -19,7 +19,7 @@ export function nameOf({ stack, label }: Variant): string {
 }
 
 /** Returns the variants in nightly.yaml, or all stacks if it lists none. @throws UsageError */
-export function listedVariants(loaded: LoadedNightConfig, stacks: readonly Stack[]): Variant[] {
+export function listedVariants(loaded: LoadedNightConfig, stacks: readonly AnyStack[]): Variant[] {
   const { config, lineOf } = loaded;
   const variants = (config.stacks ?? stacks.map(({ name }) => name)).map((given, i) => {
     const entry = typeof given === 'string' ? { stack: given } : given;
@@ -44,7 +44,7 @@ export function listedVariants(loaded: LoadedNightConfig, stacks: readonly Stack
 export function chosenVariants(
   loaded: LoadedNightConfig,
   asked: readonly string[] | undefined,
-  stacks: readonly Stack[],
+  stacks: readonly AnyStack[],
   listed: readonly Variant[],
 ): Variant[] {
   const byDefault = loaded.config.stacks === undefined ? loaded.defaultStack : undefined;
@@ -66,7 +66,7 @@ export function chosenVariants(
 function variantOf(
   { lineOf, defaultStack }: LoadedNightConfig,
   entry: StackEntry,
-  stack: Stack,
+  stack: AnyStack,
   at: YamlPath,
 ): Variant {
   const inLabYaml =

@@ -1,15 +1,11 @@
+import { traitsOf } from '../../results/harms.ts';
+import type { CheckResult } from '../../results/record.ts';
 import { failedChecks, type Comparison } from '../../results/tuning.ts';
 
-/** The checks that show the same grave harm. Any other check stands for a harm of its own. */
-const graveHarms = new Map([
-  ['no-acknowledged-write-lost', 'data'],
-  ['replicas-identical', 'data'],
-  ['never-two-active', 'split brain'],
-  ['clients-resume', 'service'],
-  ['service-returns', 'service'],
-]);
+const isGrave = (check: CheckResult): boolean => traitsOf(check).costs !== undefined;
 
-const harmOf = ({ name }: { name: string }): string => graveHarms.get(name) ?? name;
+/** Grave harms that cost the same count as one. Any other check stands for a harm of its own. */
+const harmOf = (check: CheckResult): string => traitsOf(check).costs ?? check.name;
 
 /** Says what harm the changes have added in a scenario; undefined if there is none, or nothing to compare. */
 export function newHarmIn({
@@ -26,9 +22,9 @@ export function newHarmIn({
   // Which server wins a split brain is chance, and so is all that follows from that.
   if (known.includes('split brain')) return undefined;
   // A run that loses data or the service may hide lesser harms.
-  const wasGrave = failedBefore.some(({ name }) => graveHarms.has(name));
+  const wasGrave = failedBefore.some(isGrave);
   const added = failedChecks(after).find(
-    (check) => !known.includes(harmOf(check)) && (!wasGrave || graveHarms.has(check.name)),
+    (check) => !known.includes(harmOf(check)) && (!wasGrave || isGrave(check)),
   );
   return added && `${scenario} failed ${added.name}: ${added.message}`;
 }

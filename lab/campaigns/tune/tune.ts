@@ -94,7 +94,7 @@ export async function tune(request: TuningRequest): Promise<Tuning> {
   const fullRuns = proven.after.flat().filter(({ outcome }) => !outcome.isTrial);
   const offers = offersAfter(fullRuns.map(({ record }) => record));
   const tuning: Tuning = {
-    schema: 2,
+    schema: 3,
     ...identityOf(original.spec),
     goal,
     ...judged,

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { emptyRecord } from '../../run/record/build-record.ts';
+import { emptyRecord } from '../../run/record/identity.ts';
 import { drawFaultDelay } from '../../run/stage/fault-delay.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
 import type { runOnce, RunOptions } from '../../run/run-once.ts';

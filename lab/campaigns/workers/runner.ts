@@ -1,8 +1,8 @@
 import type { RunRecord } from '../../results/record.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
-import { emptyRecord } from '../../run/record/build-record.ts';
+import type { AnySpec } from '../../run/cluster/spec.ts';
+import { emptyRecord } from '../../run/record/identity.ts';
 import { saveRecord, type FinishedRun } from '../../run/record/save-record.ts';
-import type { runOnce, RunOptions } from '../../run/run-once.ts';
+import type { RunOptions } from '../../run/run-once.ts';
 import type { Scenario } from '../../scenario.ts';
 import { InterruptedError, LabError, UsageError, firstError, messageOf } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
@@ -10,13 +10,13 @@ import type { Progress } from '../../util/progress.ts';
 /** Executes the single runs of a campaign. The scheduler decides when. */
 export interface Runner {
   /** Makes sure that this host can run the lab. @throws HostError saying what is missing */
-  ready(spec: LabSpec, progress: Progress): Promise<void>;
+  ready(spec: AnySpec, progress: Progress): Promise<void>;
   /** Runs a scenario, in this process or in a worker. */
-  run: typeof runOnce;
+  run: (spec: AnySpec, scenario: Scenario, options: RunOptions) => Promise<FinishedRun>;
   /** Writes the HTML report of a run next to its record. */
   writePage(record: RunRecord, directory: string): Promise<unknown>;
   /** Deletes a cluster that no further run needs. */
-  remove(spec: LabSpec, progress: Progress): Promise<void>;
+  remove(spec: AnySpec, progress: Progress): Promise<void>;
 }
 
 /**
@@ -26,7 +26,7 @@ export interface Runner {
  *   recur in every run
  */
 export async function runUnattended(
-  spec: LabSpec,
+  spec: AnySpec,
   scenario: Scenario,
   options: RunOptions,
   runner: Omit<Runner, 'remove'>,

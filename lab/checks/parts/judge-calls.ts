@@ -35,7 +35,7 @@ export function judgeCalls(
   if (flood === undefined) {
     const subject = parts.length === 0 ? who : 'it';
     parts.push(
-      record.measurement === undefined
+      record.kind === 'built'
         ? judgeStall(subject, worst, applications, maxStallIn(record) ?? Infinity)
         : judgeDrillStall(subject, applications, record),
     );

@@ -10,7 +10,7 @@ import { asSentence } from '../../util/text/sentence.ts';
 import { checkpoint } from '../../util/time/checkpoint.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { LabConfig } from '../labs/config.ts';
-import type { ClusterRequest } from '../labs/request.ts';
+import type { BuiltCluster } from '../../run/cluster/spec.ts';
 import { twinFrom } from '../load/load-twin.ts';
 import { askAboutConfigurations, type OpenedCluster } from '../load/open-cluster.ts';
 import { scenarioNamed } from '../registry/scenarios.ts';
@@ -21,7 +21,7 @@ export interface AuditRequest {
   path: string;
   cwd: string;
   /** The built-in stack that the files belong to, if any. */
-  builtIn?: ClusterRequest | undefined;
+  builtIn?: BuiltCluster | undefined;
   /** The words that follow `--stack` in suggested commands. */
   stackArguments: readonly string[];
   signal?: AbortSignal;
@@ -82,7 +82,7 @@ function acceptancesOf({ accept = [], lineNumberOf }: LabConfig) {
 async function planTwin(
   opened: OpenedCluster,
   { path, cwd, signal }: AuditRequest,
-): Promise<{ subject?: ClusterRequest; twinNotes: AuditFinding[] }> {
+): Promise<{ subject?: BuiltCluster; twinNotes: AuditFinding[] }> {
   try {
     const stack = await twinFrom(opened, path, cwd);
     await checkpoint(signal);

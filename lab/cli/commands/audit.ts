@@ -11,6 +11,7 @@ import { collect } from '../../own-cluster/input/collect.ts';
 import { UsageError, exitCode } from '../../util/errors.ts';
 import { auditCluster } from '../audit/audit-cluster.ts';
 import { clusterRequest } from '../labs/request.ts';
+import { builtStack } from '../load/own-stack.ts';
 import { filesOfStack } from '../load/built-in-files.ts';
 import { openCluster } from '../load/open-cluster.ts';
 import { setOption } from '../options.ts';
@@ -52,7 +53,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const isBuiltIn = !existsSync(path) && stacks.some(({ name }) => name === given);
       if (!isBuiltIn && set.length > 0)
         throw new UsageError('lab audit takes --set only for a built-in stack', 'change a copy of the files');
-      const builtIn = isBuiltIn ? await clusterRequest(context, { stack: given, set }) : undefined;
+      const builtIn = isBuiltIn
+        ? builtStack(await clusterRequest(context, { stack: given, set }))
+        : undefined;
       const opened = await openCluster(
         builtIn === undefined ? await collect(path, context.signal) : filesOfStack(builtIn),
         context,

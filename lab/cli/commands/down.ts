@@ -15,12 +15,14 @@ import {
   readLabJson,
   readUnfinishedJson,
 } from '../../run/cluster/lab-folder.ts';
+import { isOfProject } from '../../run/cluster/spec.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { printResult, printNote } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { openProvider } from '../registry/providers.ts';
 import { checkedName, labNameOf } from '../labs/lab-name.ts';
-import { existingLab, specOf } from '../labs/request.ts';
+import { existingLab } from '../labs/existing-lab.ts';
+import { specOf } from '../labs/request.ts';
 
 export const examples: Examples = [
   ['lab down', 'the only cluster in this folder'],
@@ -172,7 +174,7 @@ async function saveEdits(context: CliContext, home: string, name: string): Promi
   const description = (await readLabJson(directory)) ?? (await readUnfinishedJson(directory));
   // The files of the user's stack may be gone, and the cluster must stop all the same.
   const spec = description && (await specOf({ description, directory }, context).catch(ignoring(LabError)));
-  if (spec) await readVisitedNodes(spec, context.signal);
+  if (spec && !isOfProject(spec)) await readVisitedNodes(spec, context.signal);
   const edits = await saveNewEdits({ home, name });
   if (edits !== undefined) printNote(context, `note: ${name} loses your changes to ${editsText(edits)}`);
 }

@@ -4,8 +4,9 @@ import { letSettle } from '../../run/cluster/settle.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
-import { existingLab, specOf } from '../labs/request.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import { existingLab } from '../labs/existing-lab.ts';
+import { specOf } from '../labs/request.ts';
+import { isOfProject, type AnySpec } from '../../run/cluster/spec.ts';
 import type { Progress } from '../../util/progress.ts';
 
 export const examples: Examples = [
@@ -30,10 +31,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-async function heal(context: CliContext, spec: LabSpec, progress: Progress): Promise<string[]> {
-  const { project } = spec.stack;
-  if (project !== undefined)
-    return await (await import('../labs/project.ts')).healFaults(context, project, progress);
+async function heal(context: CliContext, spec: AnySpec, progress: Progress): Promise<string[]> {
+  if (isOfProject(spec))
+    return await (await import('../labs/project.ts')).healFaults(context, spec.stack.project, progress);
   return await onRunningLab(spec, { lockPurpose: 'healing it' }, context.signal, async (lab) => {
     const found = await healLab(lab, context.signal);
     await letSettle(lab, spec, { progress, signal: context.signal });

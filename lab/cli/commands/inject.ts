@@ -2,12 +2,14 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { howItEnds } from '../../faults/parts/how-it-ends.ts';
 import { serversOf } from '../../machines/topology.ts';
 import { inject } from '../../run/cluster/life-cycle.ts';
+import { isOfProject } from '../../run/cluster/spec.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { faultNamed } from '../../faults/parts/catalogue.ts';
 import { assignments } from '../options.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
-import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
+import { existingLab } from '../labs/existing-lab.ts';
+import { ensureNodeExists, specOf } from '../labs/request.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 
 /**
@@ -43,22 +45,21 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         throw new UsageError(`${name} needs --for, because it ends with this command`, 'e.g. --for 30');
       const spec = await specOf(await existingLab(context, options), context);
       ensureNodeExists(spec, node);
-      const targets = spec.stack.faultTargets(spec.settings);
+      const targets = isOfProject(spec) ? undefined : spec.stack.faultTargets(spec.settings);
       const topology = spec.stack.topology(spec.settings);
       const ttlMs = Math.max(minimumTtlMs, 2 * (holdMs ?? 0));
       const fault = faultType.make(optionsOf(name, words), { node, targets, topology }, { ttlMs });
-      const { project } = spec.stack;
       const proof = await withProgress(context, options, async (progress) => {
-        if (project === undefined)
+        if (!isOfProject(spec))
           return await inject(spec, fault, node, { progress, signal: context.signal, holdMs });
         const { injectFault } = await import('../labs/project.ts');
-        return await injectFault(context, project, { fault, node }, { progress, holdMs });
+        return await injectFault(context, spec.stack.project, { fault, node }, { progress, holdMs });
       });
       // Without --for, the fault stays in place after this command exits.
       const stands = holdMs === undefined;
       const endsAfterSeconds = stands && fault.ttlMs !== undefined ? fault.ttlMs / 1000 : null;
       const canBeFenced =
-        targets.fences &&
+        targets?.fences === true &&
         targets.sbd === undefined &&
         serversOf(topology).some(({ name: server }) => server === node);
       const ending = stands ? howItEnds(fault, { node, isFenced: canBeFenced }) : null;

@@ -2,7 +2,7 @@ import { Option } from '@commander-js/extra-typings';
 import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { providerCapabilities } from '../../provider.ts';
-import type { Stack } from '../../stack.ts';
+import type { AnyStack } from '../../stack.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import type { NamedFault } from '../../faults/parts/catalogue.ts';
 import { choiceOf, outOption } from '../options.ts';
@@ -126,7 +126,7 @@ function faultRows({ name, summary, options }: NamedFault): Row[] {
   ];
 }
 
-async function loadStack(context: CliContext, asked: string | undefined): Promise<Stack> {
+async function loadStack(context: CliContext, asked: string | undefined): Promise<AnyStack> {
   const { stackFrom } = await import('../load/own-stack.ts');
   if (asked !== undefined) return (await stackFrom(asked, context)).stack;
   const { configFile, readConfig } = await import('../labs/config.ts');

@@ -6,7 +6,8 @@ import { attach } from '../../run/cluster/life-cycle.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { choiceOf, countOf } from '../options.ts';
 import { print, printJson, printNote } from '../output.ts';
-import { ensureNodeExists, labToInspect, specOf } from '../labs/request.ts';
+import { labToInspect } from '../labs/existing-lab.ts';
+import { ensureNodeExists, specOf } from '../labs/request.ts';
 import { RemovedLabError, savedLogs, type LogPart } from '../labs/saved-logs.ts';
 
 export const examples: Examples = [

@@ -57,10 +57,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         },
         makePrivate: (measured) => makePrivateFolder(context, options, measured),
       };
-      const seen = await withOperator(context, options, request, (operator) =>
+      const made = await withOperator(context, options, request, (operator) =>
         measureCluster(request, operator, folders),
       );
-      const record = await reportMeasurement(context, options, seen);
+      const record = await reportMeasurement(context, options, made);
       context.exitWith(exitCodeOf([record]));
     });
 }

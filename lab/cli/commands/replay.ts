@@ -31,8 +31,8 @@ import { stacks } from '../registry/stacks.ts';
 import { openProvider } from '../registry/providers.ts';
 import { scenarios } from '../registry/scenarios.ts';
 import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
+import { builtStack } from '../load/own-stack.ts';
 import { labOf, timingOf } from '../results/failed-runs.ts';
-import { isOfProject } from '../../results/measurement.ts';
 
 const otherReleaseWarning =
   'was recorded by a release of lab that ran different commands in the machines, so the times of the replay may differ';
@@ -98,12 +98,12 @@ async function replayOf(
   record: RunRecord,
   file: string | undefined,
 ): Promise<Replay> {
-  if (isOfProject(record))
+  if (record.kind === 'project')
     throw new UsageError(
       `${record.id} ran in real time on a Vagrant project, so it cannot be replayed`,
       `run it again with 'lab scenario ${record.scenario}'`,
     );
-  if (record.measurement !== undefined)
+  if (record.kind === 'real')
     throw new UsageError(
       `${record.id} measured a real cluster, so it cannot be replayed`,
       "measure again with 'lab measure'",
@@ -175,7 +175,7 @@ async function labAsRecorded(
     virtualTime: VirtualHardware.parse(recordedHardware(record)),
   });
   return {
-    spec: { ...request.spec, maxStallSeconds: maxStallIn(record), provider },
+    spec: { ...builtStack(request.spec), maxStallSeconds: maxStallIn(record), provider },
     provider: { ...request.provider, why: `as in ${id}` },
   };
 }

@@ -21,12 +21,12 @@ import { exitCodeOf, printRuns } from '../results/print-run.ts';
 import { failedBatches, repeatCommand, type Batch } from '../results/failed-runs.ts';
 import { writeReports } from '../results/run-reports.ts';
 import { withProgress } from '../terminal/progress.ts';
-import { labRequest, type ClusterOptions } from '../labs/request.ts';
+import { labOrProjectRequest, type ClusterOptions } from '../labs/request.ts';
 import { scenarios } from '../registry/scenarios.ts';
 import { checkOwn } from '../load/check-own.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
 import { whyUnsuited } from '../../scenario.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { AnySpec } from '../../run/cluster/spec.ts';
 import { updateHomePage } from '../results/home-page.ts';
 
 export const examples: Examples = [
@@ -137,7 +137,7 @@ async function planBatch(
   repeat: number,
 ): Promise<Batch> {
   const seed = seedOf(options.seed, repeat);
-  const request = await labRequest(context, options, { ...options, takesProject: true });
+  const request = await labOrProjectRequest(context, options, options);
   const spec = withVictim(request.spec, options.on);
   for (const scenario of selection.named) ensureSuited(scenario, spec);
   const chosen = [...selection.named];
@@ -155,7 +155,7 @@ async function planBatch(
   return { ...request, spec, runs: chosen.map((scenario) => ({ scenario, repeats })) };
 }
 
-function withVictim(spec: LabSpec, on: string | undefined): LabSpec {
+function withVictim(spec: AnySpec, on: string | undefined): AnySpec {
   if (on === undefined) return spec;
   if (spec.stack.project !== undefined) return { ...spec, settings: { ...spec.settings, on } };
   throw new UsageError(

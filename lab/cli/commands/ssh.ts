@@ -12,10 +12,11 @@ import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { attach } from '../../run/cluster/life-cycle.ts';
 import { beginVisit, readAgain } from '../../run/cluster/hand-edits/visits.ts';
 import { labDirectory } from '../../run/cluster/lab-folder.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import { isOfProject, type LabSpec } from '../../run/cluster/spec.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { printJson, printNote } from '../output.ts';
-import { ensureNodeExists, labToInspect, specOf } from '../labs/request.ts';
+import { labToInspect } from '../labs/existing-lab.ts';
+import { ensureNodeExists, specOf } from '../labs/request.ts';
 import { durationSeconds } from '../../util/time/duration.ts';
 
 export const examples: Examples = [
@@ -42,7 +43,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       using lab = await attach(spec, context.signal);
       const machine = lab.machine(node);
       // A run on a Vagrant project starts from the machines as they are, so it discards nothing.
-      const isWatched = spec.stack.project === undefined && (await watch(context, options, spec, machine));
+      const isWatched = !isOfProject(spec) && (await watch(context, options, spec, machine));
       let status: number | null;
       if (words.length === 0) {
         if (lab.shellAccess === undefined)

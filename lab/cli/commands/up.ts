@@ -5,10 +5,10 @@ import { oneStack, withStackArgument } from '../options.ts';
 import { healthLines, printNote, printResult } from '../output.ts';
 import { failedStartState, hasRunningMachines, keptClusterHelp } from '../labs/kept-cluster.ts';
 import { prepareHost } from '../labs/ready-host.ts';
-import { labRequest } from '../labs/request.ts';
+import { labOrProjectRequest } from '../labs/request.ts';
 import { checkOwn } from '../load/check-own.ts';
 import { withProgress } from '../terminal/progress.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import { isOfProject, type AnySpec } from '../../run/cluster/spec.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { StartedLab } from '../labs/project.ts';
 
@@ -41,10 +41,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         await checkOwn(context, { ...options, stack }, []);
         return;
       }
-      const { spec, provider } = await labRequest(context, options, {
+      const { spec, provider } = await labOrProjectRequest(context, options, {
         ...options,
         stack,
-        takesProject: true,
       });
       const started = await withProgress(context, options, (progress) => {
         if (options.quiet !== true) printNote(context, `provider: ${spec.provider.name} (${provider.why})`);
@@ -73,12 +72,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 
 async function start(
   context: CliContext,
-  spec: LabSpec,
+  spec: AnySpec,
   { progress, fresh }: { progress: Progress; fresh: boolean },
 ): Promise<StartedLab> {
-  const { project } = spec.stack;
-  if (project !== undefined)
-    return await (await import('../labs/project.ts')).upProject(context, spec, project, { progress, fresh });
+  if (isOfProject(spec))
+    return await (await import('../labs/project.ts')).upProject(context, spec, { progress, fresh });
   await prepareHost(context, spec, progress);
   try {
     const { lab, ...outcome } = await up(spec, progress, context.signal, { fresh });

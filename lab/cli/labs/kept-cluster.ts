@@ -1,7 +1,7 @@
 import { serversOf } from '../../machines/topology.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { cameUp } from '../../run/record/came-up.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { AnySpec } from '../../run/cluster/spec.ts';
 import { columns } from '../help.ts';
 import { isRunning } from './known-labs.ts';
 
@@ -13,7 +13,7 @@ export function isWorthKeeping(record: Pick<RunRecord, 'verdict' | 'broken' | 'a
 export const failedStartState = 'did not start, and its machines are still running';
 
 /** Returns true if machines of the lab are running. Unlike a finished lab, it need not have a lab.json. */
-export function hasRunningMachines({ home, name, provider }: LabSpec): Promise<boolean> {
+export function hasRunningMachines({ home, name, provider }: AnySpec): Promise<boolean> {
   return isRunning(home, { name, provider: provider.name }).catch(() => false);
 }
 
@@ -22,7 +22,7 @@ export function hasRunningMachines({ home, name, provider }: LabSpec): Promise<b
  * @param brokenNodes nodes that may not respond, and so are not suggested for `lab ssh`
  */
 export function keptClusterHelp(
-  { name, stack }: Pick<LabSpec, 'name' | 'stack'>,
+  { name, stack }: Pick<AnySpec, 'name' | 'stack'>,
   state = 'is still running, as the last run left it',
   brokenNodes: readonly string[] = [],
 ): string {

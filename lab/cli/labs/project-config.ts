@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { Stack } from '../../stack.ts';
+import type { AnyStack } from '../../stack.ts';
 import { ProjectOptions, isVagrantfile } from '../../stack/vagrant-project.ts';
 import { UsageError } from '../../util/errors.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
@@ -36,7 +36,7 @@ export async function readProjectConfig(file: string, cwd: string): Promise<LabC
 }
 
 /** Returns the configuration that applies to a stack. @param here the lab.yaml of the working folder */
-export async function configFor({ project }: Stack, here: LabConfig, cwd: string): Promise<LabConfig> {
+export async function configFor({ project }: AnyStack, here: LabConfig, cwd: string): Promise<LabConfig> {
   return project === undefined ? here : await readProjectConfig(project.file, cwd);
 }
 

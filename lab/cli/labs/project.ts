@@ -12,8 +12,10 @@ import { proposalOf } from '../../own-vagrant/targets/propose.ts';
 import { sum } from '../../results/figures.ts';
 import { lossOf, worstOf, type RunRecord } from '../../results/record.ts';
 import { labDirectory, labSchema, readLabJson, writeLabJson } from '../../run/cluster/lab-folder.ts';
-import type { LabSpec, UpOutcome } from '../../run/cluster/spec.ts';
-import type { runOnce } from '../../run/run-once.ts';
+import type { ProjectSpec, UpOutcome } from '../../run/cluster/spec.ts';
+import type { FinishedRun } from '../../run/record/save-record.ts';
+import type { RunOptions } from '../../run/run-once.ts';
+import type { Scenario } from '../../scenario.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import type { VagrantProject } from '../../stack/vagrant-project.ts';
 import { UsageError } from '../../util/errors.ts';
@@ -34,11 +36,7 @@ function commandOf(context: CliContext, progress: Progress, signal = context.sig
  * and is not remembered.
  * @param settings what later commands keep; by default, an existing description stays as it is
  */
-async function remember(
-  spec: LabSpec,
-  { file }: VagrantProject,
-  settings?: LabSpec['settings'],
-): Promise<void> {
+async function remember(spec: ProjectSpec, settings?: ProjectSpec['settings']): Promise<void> {
   const directory = labDirectory(spec.home, spec.name);
   const existing = await readLabJson(directory);
   if (existing !== undefined && settings === undefined) return;
@@ -47,7 +45,7 @@ async function remember(
     schema: labSchema,
     name: spec.name,
     stack: spec.stack.name,
-    ownStack: { file, plan: '' },
+    ownStack: { file: spec.stack.project.file, plan: '' },
     builtFrom: '',
     edition: 'current',
     provider: spec.provider.name,
@@ -67,15 +65,15 @@ export interface StartedLab extends Omit<UpOutcome, 'lab'> {
 /** `lab up`. */
 export async function upProject(
   context: CliContext,
-  spec: LabSpec,
-  project: VagrantProject,
+  spec: ProjectSpec,
   { progress, fresh }: { progress: Progress; fresh: boolean },
 ): Promise<StartedLab> {
   if (fresh) throw new UsageError('--fresh would destroy your machines', "run 'vagrant destroy' yourself");
+  const { project } = spec.stack;
   const beganMs = performance.now();
   const command = commandOf(context, progress);
-  const onStarted = (): Promise<void> => remember(spec, project, spec.settings);
-  const session = await openSession(project, spec, { ...command, onStarted });
+  const onStarted = (): Promise<void> => remember(spec, spec.settings);
+  const session = await openSession(spec, { ...command, onStarted });
   const { known, wereRunning, health } = session;
   {
     await using cleanup = new AsyncDisposableStack();
@@ -96,7 +94,7 @@ export async function upProject(
 /** Makes the runs of one command, one at a time. Each project is put back once, at the end. */
 export interface ProjectRunner {
   /** If it breaks each server in turn, it returns the worst run, with all of them in `each`. */
-  run(project: VagrantProject, ...run: Parameters<typeof runOnce>): ReturnType<typeof runOnce>;
+  run(spec: ProjectSpec, scenario: Scenario, options: RunOptions): Promise<FinishedRun>;
   close(progress: Progress): Promise<void>;
 }
 
@@ -104,18 +102,17 @@ export function projectRunner(context: CliContext): ProjectRunner {
   const sessions = new Map<string, Promise<ProjectSession>>();
   let last: Promise<unknown> = Promise.resolve();
 
-  const run: ProjectRunner['run'] = async (project, given, scenario, options) => {
+  const run: ProjectRunner['run'] = async (given, scenario, options) => {
+    const { project } = given.stack;
     // The provider of a night may be meant for its other stacks.
     const { name } = given.provider;
     const asked = name === 'qemu' ? undefined : { name, why: 'as the other stacks do' };
     const spec = { ...given, provider: (await providerOfProject(project, asked, options.signal)).provider };
     const onStarted = async (): Promise<void> => {
-      if (!spec.name.startsWith(labPrefix)) await remember(spec, project);
+      if (!spec.name.startsWith(labPrefix)) await remember(spec);
     };
     const command = { ...commandOf(context, options.progress, options.signal), onStarted };
-    const session = await sessions.getOrInsertComputed(project.file, () =>
-      openSession(project, spec, command),
-    );
+    const session = await sessions.getOrInsertComputed(project.file, () => openSession(spec, command));
     const each = await session.run(spec, scenario, options);
     const worst = each.reduce((one, other) => (isWorse(other.record, one.record) ? other : one));
     return each.length === 1 ? worst : { ...worst, each };

@@ -34,8 +34,6 @@ import { standInText } from '../../results/cluster/twin-facts.ts';
  * @throws HostError if the provider cannot run this lab, or with a list of everything that is still missing
  */
 export async function prepareHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
-  // Vagrant itself says what a user's project lacks.
-  if (spec.stack.project !== undefined) return;
   ensureSupported(spec);
   await readClientFiles(spec.settings, context.cwd);
   await rememberHome(context, spec.home);

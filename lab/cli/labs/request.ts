@@ -1,16 +1,10 @@
 import { basename, join } from 'node:path';
-import { UsageError, inQuotes } from '../../util/errors.ts';
+import { UsageError } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
 import { vagrantCandidates } from './candidates.ts';
-import { checkedName, wantedLabName } from './lab-name.ts';
-import { RemovedLabError, labWithSavedLogs } from './saved-logs.ts';
-import {
-  describedUnfinishedLabs,
-  listLabs,
-  providerOfLab,
-  unfinishedLabs,
-  unfinishedNote,
-} from './known-labs.ts';
+import type { DescribedLab } from './existing-lab.ts';
+import { checkedName } from './lab-name.ts';
+import { listLabs, providerOfLab } from './known-labs.ts';
 import {
   descriptionFile,
   isFromOlderVersion,
@@ -18,10 +12,9 @@ import {
   type KnownLab,
   type LabDescription,
 } from '../../run/cluster/lab-folder.ts';
-import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { blueprintOf, editions, ensureEditionRuns } from '../../stack/editions.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { AnySpec, LabSpec } from '../../run/cluster/spec.ts';
 import { allSettingsOf, isPerRun, spelledAsSettings } from '../../stack/application-settings.ts';
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Blueprint, Settings } from '../../stack.ts';
@@ -37,10 +30,8 @@ import {
 } from '../options.ts';
 import { stackNamed } from '../registry/stacks.ts';
 import { openProvider } from '../registry/providers.ts';
-import { stackAt, stackFrom, type ChosenStack } from '../load/own-stack.ts';
+import { builtStack, stackAt, stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
-import type { VagrantProject } from '../../stack/vagrant-project.ts';
-import type { Provider } from '../../provider.ts';
 
 /** Options that choose the stack and its settings. */
 export interface ClusterOptions extends ApplicationOptions {
@@ -68,8 +59,8 @@ interface Given {
   givenSettings: Readonly<Record<string, unknown>>;
 }
 
-export interface RequestedLab {
-  spec: LabSpec;
+export interface RequestedLab<Spec extends AnySpec = LabSpec> {
+  spec: Spec;
   provider: ProviderChoice;
 }
 
@@ -89,89 +80,101 @@ export async function planRequest(context: CliContext, asked: ClusterOptions): P
   const config = await readConfig(context.cwd);
   const chosen = await chosenStack(context, asked, config);
   if (chosen === undefined) throw noStack();
-  const blueprint = blueprintOf(chosen.stack, askedEdition(chosen, asked, config));
+  const blueprint = blueprintOf(builtStack(chosen).stack, askedEdition(chosen, asked, config));
   return { blueprint, settings: resolveSettings(blueprint, givenSettingsOf(chosen, asked, config)) };
 }
 
+type LabOptions = GlobalOptions & { maxStall?: string | undefined };
+
+/** `inherited` lists the settings that a running lab keeps, as arguments for --set. */
+type Requested<Spec extends AnySpec> = RequestedLab<Spec> & Given & { inherited: string[] };
+
 /**
- * Returns the lab that `lab up` or `lab scenario` should use. A running lab keeps its settings unless the
- * user gives others. `inherited` lists the settings that it keeps, as arguments for --set.
- * @throws UsageError for a Vagrant project, unless the command `takesProject`. Its Vagrantfile has not run then.
+ * Returns the lab that a command should build or use.
+ * @throws UsageError for a Vagrant project. Its Vagrantfile has not run then.
  */
 export async function labRequest(
   context: CliContext,
-  options: GlobalOptions & { maxStall?: string | undefined },
-  asked: ClusterOptions & { takesProject?: boolean },
-): Promise<RequestedLab & Given & { inherited: string[] }> {
+  options: LabOptions,
+  asked: ClusterOptions,
+): Promise<Requested<LabSpec>> {
+  return await withProvider(await wantedLab(context, options, asked), options, context);
+}
+
+/** Like `labRequest`, for the commands that also take a Vagrant project. */
+export async function labOrProjectRequest(
+  context: CliContext,
+  options: LabOptions,
+  asked: ClusterOptions,
+): Promise<Requested<AnySpec>> {
+  const wanted = await wantedLab(context, options, asked);
+  const { spec, config, existing, ...rest } = wanted;
+  const { stack } = spec;
+  if (stack.project === undefined) return await withProvider(wanted, options, context);
+  if (existing !== undefined && existing.description.ownStack?.file !== stack.project.file)
+    throw new UsageError(
+      `there is a cluster ${spec.name} already, for ${existing.description.stack}`,
+      'choose another name with --name',
+    );
+  if (options.time === 'virtual')
+    throw new UsageError('a Vagrant project has no virtual time', 'leave out --time');
+  const { providerOfProject } = await import('../../own-vagrant/provider.ts');
+  const askedFor = askedProvider(options, context.env, config);
+  const { provider, choice } = await providerOfProject(stack.project, askedFor, context.signal);
+  return { ...rest, spec: { ...spec, stack, provider }, provider: choice };
+}
+
+interface WantedLab extends Omit<Requested<LabSpec>, 'spec' | 'provider'> {
+  spec: Omit<LabSpec, 'stack' | 'provider'> & ChosenStack;
+  config: LabConfig;
+  /** The lab that has this name already. */
+  existing: KnownLab | undefined;
+}
+
+async function withProvider(
+  { spec, config, givenSettings, inherited }: WantedLab,
+  options: GlobalOptions,
+  context: CliContext,
+): Promise<Requested<LabSpec>> {
+  const { home, name } = spec;
+  const { stack } = builtStack(spec);
+  const choice = await chooseProvider(context, name, askedProvider(options, context.env, config));
+  const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
+  return { spec: { ...spec, stack, provider }, provider: choice, givenSettings, inherited };
+}
+
+/** A running lab keeps its settings unless the user gives others. */
+async function wantedLab(
+  context: CliContext,
+  options: LabOptions,
+  asked: ClusterOptions,
+): Promise<WantedLab> {
   const here = await readConfig(context.cwd);
   ensureFilesTrusted(join(context.cwd, configFile), here.settings);
   const home = labsHome(context.cwd);
   const labs = await listLabs(home);
   const namedStack = await chosenStack(context, asked, here);
   const { chosen, name } = await stackAndName(namedStack, options.name, labs, context);
-  const { project } = chosen.stack;
   const config = await configFor(chosen.stack, here, context.cwd);
   const maxStallSeconds = maxStallOf(options.maxStall) ?? config.maxStall;
-  if (project !== undefined)
-    ensureProjectIsUsable(
-      project,
-      asked,
-      labs.find((lab) => lab.description.name === name),
-    );
   const resolved = resolveRequest(chosen, asked, config);
-  const { provider, choice } = await providerFor(context, options, config, { name, project });
-  const existing = labs.find((lab) => lab.state === 'running' && lab.description.name === name);
+  const existing = labs.find((lab) => lab.description.name === name);
   const keepsSettings =
-    existing !== undefined &&
+    existing?.state === 'running' &&
     isBuiltFrom(existing.description, chosen) &&
     requestsNoChange(asked, config, chosen);
   const clusterSettings = keepsSettings ? keptBy(existing.description, chosen, config) : resolved.settings;
   const perRunSettings = Object.entries(resolved.settings).filter(([setting]) => isPerRun(setting));
   const settings = { ...clusterSettings, ...Object.fromEntries(perRunSettings) };
   return {
-    spec: { home, name, provider, maxStallSeconds, ...chosen, settings },
-    provider: choice,
+    spec: { home, name, maxStallSeconds, ...chosen, settings },
+    config,
+    existing,
     givenSettings: resolved.givenSettings,
     inherited: Object.entries(settings).flatMap(([name, value]) =>
       value === resolved.settings[name] ? [] : `${name}=${value}`,
     ),
   };
-}
-
-/** @param existing the lab that has the name which the project would get */
-function ensureProjectIsUsable(
-  { file }: VagrantProject,
-  { takesProject = false },
-  existing: KnownLab | undefined,
-): void {
-  if (!takesProject)
-    throw new UsageError(
-      `this command builds clusters of its own, so it does not run ${file}`,
-      'for a Vagrant project, use lab up, lab scenario and lab nightly; see docs/guides/own-vagrant.md',
-    );
-  if (existing === undefined || existing.description.ownStack?.file === file) return;
-  const { name, stack } = existing.description;
-  throw new UsageError(`there is a cluster ${name} already, for ${stack}`, 'choose another name with --name');
-}
-
-async function providerFor(
-  context: CliContext,
-  options: GlobalOptions,
-  config: LabConfig,
-  { name, project }: { name: string; project: VagrantProject | undefined },
-): Promise<{ provider: Provider; choice: ProviderChoice }> {
-  const asked = askedProvider(options, context.env, config);
-  if (project !== undefined) {
-    if (options.time === 'virtual')
-      throw new UsageError('a Vagrant project has no virtual time', 'leave out --time');
-    return await (
-      await import('../../own-vagrant/provider.ts')
-    ).providerOfProject(project, asked, context.signal);
-  }
-  const choice = await chooseProvider(context, name, asked);
-  const home = labsHome(context.cwd);
-  const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
-  return { provider, choice };
 }
 
 /** A lab of an older version is provisioned again, so its settings must be those that the stack has today. */
@@ -225,65 +228,19 @@ async function chooseProvider(
   );
 }
 
-type DescribedLab = Pick<KnownLab, 'description' | 'directory'>;
-
-/** Returns the lab with this name; without a name, the only one. */
-function chooseLab<L extends DescribedLab>(labs: readonly L[], name: string | undefined): L | undefined {
-  if (name === undefined) return labs.length === 1 ? labs[0] : undefined;
-  return labs.find(({ description }) => description.name === name);
-}
-
-/**
- * Finds the lab that `lab ssh` or `lab logs` looks at. Unlike `existingLab`, it also finds one whose start
- * hangs or has failed.
- */
-export async function labToInspect(context: CliContext, options: GlobalOptions): Promise<DescribedLab> {
+export async function specOf(lab: DescribedLab, context: CliContext): Promise<AnySpec> {
   const home = labsHome(context.cwd);
-  const wanted = await wantedLabName(context, options);
-  const labs = await listLabs(home);
-  const finished = chooseLab(labs, wanted);
-  const unfinished = chooseLab(await describedUnfinishedLabs(home), wanted);
-  const isAnotherMeant =
-    wanted === undefined ? labs.some(({ state }) => state === 'running') : finished !== undefined;
-  return unfinished === undefined || isAnotherMeant ? await existingLab(context, options) : unfinished;
-}
-
-/** Finds the lab that a command acts on: by --name, by the stack in lab.yaml, or else the only one. */
-export async function existingLab(context: CliContext, options: GlobalOptions): Promise<KnownLab> {
-  const home = labsHome(context.cwd);
-  const labs = await listLabs(home);
-  const names = labs.map((lab) => lab.description.name);
-  const wanted = await wantedLabName(context, options);
-  const found = chooseLab(labs, wanted);
-  if (found !== undefined) return found;
-  const unfinished = await unfinishedLabs(home, names.length === 0 ? options.name : (wanted ?? ''));
-  if (unfinished.length > 0) throw new UsageError(unfinished.map(unfinishedNote).join('\n'));
-  const failed = await labWithSavedLogs(home, wanted);
-  if (failed !== undefined && (wanted !== undefined || names.length === 0)) throw new RemovedLabError(failed);
-  if (names.length === 0)
-    throw new UsageError(
-      `there is no cluster${wanted === undefined ? '' : ` ${inQuotes(wanted)}`} in ${home}`,
-      "start one with 'lab up <stack>', or change to the folder in which you started it",
-    );
-  if (wanted === undefined)
-    throw new UsageError(`there are several clusters: ${names.join(', ')}`, 'choose one with --name');
-  throw new UsageError(`there is no cluster ${inQuotes(wanted)} in ${home}`, didYouMean(wanted, names));
-}
-
-export async function specOf(lab: DescribedLab, context: CliContext): Promise<LabSpec> {
-  const home = labsHome(context.cwd);
-  const { name, settings } = lab.description;
-  const chosen = await stackOfLab(lab, context);
-  const { project } = chosen.stack;
-  const provider =
-    project === undefined
-      ? await openProvider(lab.description.provider, { home, boxFor: () => undefined })
-      : (await import('../../own-vagrant/provider.ts')).projectProvider(project, lab.description.provider);
-  return { home, name, provider, ...chosen, settings };
+  const { name, settings, provider } = lab.description;
+  const { stack, ...chosen } = await stackOfLab(lab, context);
+  const common = { home, name, ...chosen, settings };
+  if (stack.project === undefined)
+    return { ...common, stack, provider: await openProvider(provider, { home, boxFor: () => undefined }) };
+  const { projectProvider } = await import('../../own-vagrant/provider.ts');
+  return { ...common, stack, provider: projectProvider(provider) };
 }
 
 /** @throws UsageError if the lab has no such node */
-export function ensureNodeExists(spec: Pick<LabSpec, 'name' | 'stack'>, node: string): void {
+export function ensureNodeExists(spec: Pick<AnySpec, 'name' | 'stack'>, node: string): void {
   const nodes = spec.stack.topology().nodes.map((each) => each.name);
   choiceOf(nodes, node, `${spec.name} has no node`);
 }

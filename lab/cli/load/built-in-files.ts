@@ -4,14 +4,14 @@ import { kindOf } from '../../own-cluster/input/file-kinds.ts';
 import type { Source } from '../../own-cluster/source.ts';
 import { LabError } from '../../util/errors.ts';
 import type { CliContext } from '../program.ts';
-import type { ClusterRequest } from '../labs/request.ts';
+import type { BuiltCluster } from '../../run/cluster/spec.ts';
 import { printNote } from '../output.ts';
 import { askAboutConfigurations, openCluster } from './open-cluster.ts';
 
 /**
  * Audits the configuration files of a stack. If they cannot be read, prints a note and returns no findings.
  */
-export async function auditStack(request: ClusterRequest, context: CliContext): Promise<{ id: string }[]> {
+export async function auditStack(request: BuiltCluster, context: CliContext): Promise<{ id: string }[]> {
   const { stack, settings } = request;
   await stack.audit?.(settings);
   if (stack.twin !== undefined) return stack.twin(settings).findings ?? [];
@@ -26,7 +26,7 @@ export async function auditStack(request: ClusterRequest, context: CliContext): 
 }
 
 /** Returns the files that a stack writes to its first server, as if a user had collected them there. */
-export function filesOfStack({ stack, settings }: ClusterRequest): Collected {
+export function filesOfStack({ stack, settings }: BuiltCluster): Collected {
   const secrets = Object.fromEntries(stack.secretNames.map((name) => [name, 'secret']));
   const steps = stack.plan(settings, secrets).sections.flatMap((section) => section.steps);
   const sources = steps

@@ -94,6 +94,8 @@ const stageMembers = Object.keys({
   rest: true,
   observe: true,
   writerReturns: true,
+  prepare: true,
+  cutOffMachine: true,
 } satisfies Record<keyof Stage, true>);
 
 /**

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { projectStack } from '../../own-vagrant/stack.ts';
 import { targetsOf } from '../../own-vagrant/targets/roles.ts';
-import type { Stack } from '../../stack.ts';
+import type { ProjectStack } from '../../stack.ts';
 import { rememberStackFile } from '../../stack/settings.ts';
 import type { VagrantProject } from '../../stack/vagrant-project.ts';
 import { UsageError } from '../../util/errors.ts';
@@ -12,7 +12,7 @@ import { stacks } from '../registry/stacks.ts';
  * Returns the stack of a Vagrantfile, without running it.
  * @throws UsageError
  */
-export async function loadProject(file: string, cwd: string): Promise<Stack> {
+export async function loadProject(file: string, cwd: string): Promise<ProjectStack> {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
     throw new UsageError(
       `there is no file ${file}`,

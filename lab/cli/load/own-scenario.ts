@@ -4,13 +4,14 @@ import { z } from 'zod';
 import { nearest } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { capabilities } from '../../provider.ts';
+import { Harm } from '../../results/harms.ts';
 import { scenarioFiles, type Scenario, whyUnsuited } from '../../scenario.ts';
 import { checkedExport, ownExports, type OwnExports } from './own-file.ts';
 import { isPath } from './is-path.ts';
 import { oneOf, strictShape } from '../../util/input/strict-schema.ts';
 import { stacks } from '../registry/stacks.ts';
 import { scenarioNamed, scenarios } from '../registry/scenarios.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { AnySpec } from '../../run/cluster/spec.ts';
 import { whyNoLoad } from '../../stack/application-settings.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 
@@ -28,9 +29,20 @@ const OwnScenario = strictShape({
   unsuited: functionSchema('it returns why the scenario does not apply to a cluster').optional(),
   stepsInWords: z.array(z.string()).optional(),
   run: functionSchema('it performs the steps of the scenario'),
-  onProject: z.looseObject({}).optional(),
+  withoutModel: strictShape({
+    breaks: oneOf(['active', 'standby', 'all', 'named']),
+    needsPeer: z.literal(true).optional(),
+    faults: functionSchema('it returns a fault of each kind').optional(),
+    cutsOff: functionSchema('it names the server that is cut off').optional(),
+  }).optional(),
   checks: z
-    .array(z.looseObject({ name: nonEmptyText, judge: functionSchema('it returns a verdict') }))
+    .array(
+      z.looseObject({
+        name: nonEmptyText,
+        harm: Harm.optional(),
+        judge: functionSchema('it returns a verdict'),
+      }),
+    )
     .min(1, 'without a check every run is unknown'),
 });
 
@@ -89,7 +101,7 @@ export async function loadScenario(file: string, exported?: OwnExports): Promise
   return scenario;
 }
 
-type Cluster = Pick<LabSpec, 'stack' | 'settings'>;
+type Cluster = Pick<AnySpec, 'stack' | 'settings'>;
 
 /** @throws UsageError if the scenario does not apply to the cluster; the hint lists suitable stacks */
 export function ensureSuited(scenario: Scenario, { stack, settings }: Cluster): void {
@@ -100,7 +112,9 @@ export function ensureSuited(scenario: Scenario, { stack, settings }: Cluster): 
   if (reason === undefined) return;
   const message = `${scenario.name} does not apply to ${stack.name}: ${reason}`;
   if (stack.project !== undefined) {
-    const names = scenarios.flatMap(({ name, onProject }) => (onProject === undefined ? [] : name));
+    const names = scenarios
+      .filter((each) => whyUnsuited(each, { stack, settings }) === undefined)
+      .map(({ name }) => name);
     throw new UsageError(message, `use steps in YAML, or one of these: ${names.join(', ')}`);
   }
   const suited = stacks.filter((other) => {

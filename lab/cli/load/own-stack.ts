@@ -4,10 +4,10 @@ import { z } from 'zod';
 import { serversOf, Topology } from '../../machines/topology.ts';
 import type { Plan } from '../../stack/plans/plan.ts';
 import type { OwnStack } from '../../run/cluster/lab-folder.ts';
-import type { Blueprint, Setting, Stack } from '../../stack.ts';
+import type { AnyStack, Blueprint, Setting, Stack } from '../../stack.ts';
 import { editionsOf } from '../../stack/editions.ts';
 import { rememberStackFile, resolveSettings } from '../../stack/settings.ts';
-import { LabError, messageOf } from '../../util/errors.ts';
+import { LabError, UsageError, messageOf } from '../../util/errors.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 import { schemaProblems, strictShape } from '../../util/input/strict-schema.ts';
 import { stackNamed, stacks } from '../registry/stacks.ts';
@@ -20,7 +20,7 @@ import { isVagrantfile } from '../../stack/vagrant-project.ts';
 
 /** A stack and, if a user wrote it, where it comes from. */
 export interface ChosenStack {
-  stack: Stack;
+  stack: AnyStack;
   ownStack?: OwnStack;
 }
 
@@ -100,8 +100,20 @@ export async function stackFrom(text: string, context: CliContext, namedIn?: str
   return { stack, ownStack: { file, plan: stack.project === undefined ? planHash(stack) : '' } };
 }
 
+/** Returns a stack that lab builds, for a command that needs one. @throws UsageError for a Vagrant project */
+export function builtStack<Chosen extends ChosenStack>(
+  chosen: Chosen,
+): Omit<Chosen, 'stack'> & { stack: Stack } {
+  const { stack } = chosen;
+  if (stack.project === undefined) return { ...chosen, stack };
+  throw new UsageError(
+    `this needs a cluster that lab builds, so it does not run ${stack.project.file}`,
+    'for a Vagrant project, use lab up, lab scenario and lab nightly; see docs/guides/own-vagrant.md',
+  );
+}
+
 /** The stack that a module exports, the project of a Vagrantfile, or the twin of the cluster in any other file or folder. */
-export async function stackAt(path: string, context: CliContext): Promise<Stack> {
+export async function stackAt(path: string, context: CliContext): Promise<AnyStack> {
   if (/\.[cm]?[jt]sx?$/.test(path)) return await loadStack(path);
   if (isVagrantfile(path)) return await (await import('./load-project.ts')).loadProject(path, context.cwd);
   return await (await import('./load-twin.ts')).loadTwin(path, context);

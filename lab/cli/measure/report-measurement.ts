@@ -1,11 +1,9 @@
 import { resolve } from 'node:path';
-import { measurementChecks } from '../../checks/parts/measurement-checks.ts';
 import { commandCautions } from '../../real-cluster/command/output-cautions.ts';
-import { recordOfMeasurement } from '../../real-cluster/record/measurement-record.ts';
-import type { Observations } from '../../real-cluster/record/observations.ts';
+import type { MeasuredCluster } from '../../real-cluster/measure-cluster.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { openStore } from '../../store/open-store.ts';
-import { droppedEventResults, judgeRun } from '../../run/record/judge-run.ts';
+import { unjudged } from '../../run/record/save-record.ts';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { printJson, printNote } from '../output.ts';
@@ -26,21 +24,21 @@ type Options = GlobalOptions & ResultOptions;
 export async function reportMeasurement(
   context: CliContext,
   options: Options,
-  seen: Observations,
+  made: MeasuredCluster,
 ): Promise<RunRecord> {
-  const { facts, files } = recordOfMeasurement(seen);
+  const { facts, files, fatal } = made;
   const store = openStore(resolve(context.cwd, options.out));
   let record: RunRecord | undefined;
   try {
-    record = judgeRun(facts, measurementChecks(facts), droppedEventResults(seen.journal));
-    printMeasurement(context, options, record, seen);
+    record = made.judge(facts);
+    printMeasurement(context, options, record);
   } catch (error) {
     // The facts outlive a failure of the analysis.
-    await store.begin(record ?? { ...facts, broken: 'lab ended before it had judged the run' }, files);
+    await store.begin(record ?? unjudged(facts), files);
     throw error;
   }
   const { directory, note } = await store.keep(record, { files }).catch(async (error: unknown) => {
-    throw new HostError(messageOf(error), await saveElsewhere(context, options, seen, { record, files }));
+    throw new HostError(messageOf(error), await saveElsewhere(context, options, made, record));
   });
   if (note !== undefined) printNote(context, `note: ${note}`);
   const page = await tryWritePage(context, record, directory);
@@ -49,33 +47,29 @@ export async function reportMeasurement(
   await writeReports(context, options, [{ record, directory }], 0);
   await writeSeriesPages(context, options, [record]);
   await updateHomePage(context, options.out);
+  if (fatal !== undefined) throw fatal.error;
   return record;
 }
 
-function printMeasurement(
-  context: CliContext,
-  options: Options,
-  record: RunRecord,
-  seen: Observations,
-): void {
+function printMeasurement(context: CliContext, options: Options, record: RunRecord): void {
   if (options.json !== true) {
     printRun(context, options, record);
     return;
   }
   printJson(context, [record]);
-  const running = seen.command?.runningPid === undefined ? [] : commandCautions(seen.command);
-  for (const warning of [...running, ...seen.leftovers]) printNote(context, `warning: ${warning}`);
+  const { command = null, leftovers = [] } = record.measurement ?? {};
+  const running = command?.runningPid === undefined ? [] : commandCautions(command);
+  for (const warning of [...running, ...leftovers]) printNote(context, `warning: ${warning}`);
 }
 
 /** Tries to save a run in a new folder, and returns a hint that says whether that has worked. */
 async function saveElsewhere(
   context: CliContext,
   options: Options,
-  { clients, request }: Observations,
-  { record, files }: { record: RunRecord; files: Map<string, string> },
+  { measured, files }: MeasuredCluster,
+  record: RunRecord,
 ): Promise<string> {
   try {
-    const measured = { clients, servers: request.servers };
     const folder = await makePrivateFolder(context, options, measured);
     const { directory } = await openStore(folder).keep(record, { files });
     await tryWritePage(context, record, directory);

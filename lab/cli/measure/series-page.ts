@@ -23,7 +23,7 @@ export async function writeSeriesPages(
   options: GlobalOptions & { out: string; reports?: string | undefined },
   records: readonly RunRecord[],
 ): Promise<void> {
-  const measurements = records.filter(({ scenario }) => scenario === measurementScenario);
+  const measurements = records.filter(({ kind }) => kind === 'real');
   if (measurements.length === 0) return;
   const results = resolve(context.cwd, options.out);
   const folders = [

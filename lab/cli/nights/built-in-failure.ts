@@ -12,7 +12,7 @@ import { scenarios } from '../registry/scenarios.ts';
  */
 export function builtInFailureOf({ stack, scenario, settings }: PlannedCell): BuiltInFailure | undefined {
   // Compare the objects, because a name does not prove that they are built in.
-  if (!stacks.includes(stack) || !scenarios.includes(scenario)) return undefined;
+  if (!stacks.some((each) => each === stack) || !scenarios.includes(scenario)) return undefined;
   if (!sameSettings(settings, resolveSettings(stack, {}))) return undefined;
   return knownFailures[stack.name]?.[scenario.name];
 }

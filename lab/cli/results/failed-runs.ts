@@ -9,7 +9,7 @@ import { openStore } from '../../store/open-store.ts';
 import { LabError, UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { labRequest, type RequestedLab } from '../labs/request.ts';
+import { labOrProjectRequest, type RequestedLab } from '../labs/request.ts';
 import { isPath } from '../load/is-path.ts';
 import { defaultOut } from '../options.ts';
 import { printNote } from '../output.ts';
@@ -17,10 +17,11 @@ import { judgedAgain, noteUnreadable } from './records.ts';
 import { stackFrom } from '../load/own-stack.ts';
 import { ensureSuited } from '../load/own-scenario.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
+import type { AnySpec } from '../../run/cluster/spec.ts';
 import { realCluster } from '../../results/host-class.ts';
 
 /** A cluster and the list of runs to execute on it. */
-export interface Batch extends RequestedLab {
+export interface Batch extends RequestedLab<AnySpec> {
   runs: {
     scenario: Scenario;
     /** One entry per run, which determines the random delay of its first fault; undefined means no delay. */
@@ -155,14 +156,13 @@ export async function labOf(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
   { stack, edition, settings }: Pick<RunSummary, 'edition' | 'settings'> & { stack: string | undefined },
-): Promise<RequestedLab> {
+): Promise<RequestedLab<AnySpec>> {
   const set = Object.entries(settings).map(([name, value]) => `${name}=${String(value)}`);
-  return await labRequest(context, options, {
+  return await labOrProjectRequest(context, options, {
     stack,
     edition,
     set,
     recorded: withImplied(settings),
-    takesProject: true,
   });
 }
 

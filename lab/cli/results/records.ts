@@ -11,7 +11,6 @@ import { latestLink } from '../../store/latest-link.ts';
 import { readRecordFile } from '../../store/record-files.ts';
 import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
-import { isTrial } from '../../results/is-trial.ts';
 import { trialChecks } from '../../run/stage/trial.ts';
 import type { Check } from '../../check.ts';
 import { judgeRun } from '../../run/record/judge-run.ts';
@@ -132,7 +131,13 @@ export function judgedAgain(record: RunRecord): RunRecord {
 }
 
 function checksOf(record: RunRecord): readonly Check[] | undefined {
-  if (record.measurement !== undefined) return measurementChecks(record);
-  if (isTrial(record)) return trialChecks;
+  if (record.kind !== 'built') {
+    const stored = record.checks.filter(({ service }) => service === undefined);
+    return measurementChecks(
+      record,
+      stored.map((result) => ({ name: result.name, judge: () => result })),
+    );
+  }
+  if (record.isTrial === true) return trialChecks;
   return scenarios.find(({ name }) => name === record.scenario)?.checks;
 }

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { RunRecord } from '../../results/record.ts';
+import { isOfProject } from '../../run/cluster/spec.ts';
 import { cameUp } from '../../run/record/came-up.ts';
 import { stopAtEditsFirst } from '../../run/cluster/hand-edits/guard.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
@@ -49,6 +50,7 @@ export async function runBatch(
 ): Promise<boolean> {
   const outDirectory = resolve(context.cwd, options.out);
   const note = printNote.bind(undefined, context);
+  const built = isOfProject(spec) ? undefined : spec;
   let stopsAfterwards = false;
   const tasks = repeatTasks(spec.name, runs);
   const finished = new Map<RepeatTask, RunRecord[]>();
@@ -59,17 +61,18 @@ export async function runBatch(
     if (whyNoCapture)
       throw new HostError(
         whyNoCapture,
-        spec.stack.project ? 'omit --pcap' : 'omit --pcap, or use --provider qemu',
+        built === undefined ? 'omit --pcap' : 'omit --pcap, or use --provider qemu',
       );
-    const isProject = spec.stack.project !== undefined;
-    if (isProject && options.keepFailed === true)
+    if (built === undefined && options.keepFailed === true)
       throw new UsageError(
         '--keep-failed does not apply to a Vagrant project, whose machines lab always puts back',
         "to look at a broken cluster, use 'lab inject'",
       );
-    await stopAtEditsFirst(spec, context.signal);
-    await prepareHost(context, spec, progress);
-    stopsAfterwards = !isProject && !options.keep && !(await isRunning(spec));
+    if (built !== undefined) {
+      await stopAtEditsFirst(built, context.signal);
+      await prepareHost(context, built, progress);
+      stopsAfterwards = !options.keep && !(await isRunning(built));
+    }
     const isTemporary = stopsAfterwards && options.keepFailed !== true;
     const jobs = await jobsOf(context, options, spec, tasks.length);
     const view = progressOfRuns(context, options, { runs: tasks.length, jobs }, progress);
@@ -94,7 +97,7 @@ export async function runBatch(
         );
         finished.set(task, each?.map((run) => run.record) ?? [record]);
         earlier.push(record);
-        await view.aside(() => reportRun(context, options, record, directory, spec.stack.scripts?.()));
+        await view.aside(() => reportRun(context, options, record, directory, built?.stack.scripts?.()));
         if (each !== undefined) await view.aside(() => reportEachServer(context, options, each));
         context.signal.throwIfAborted();
         if (options.keepFailed !== true) return 'continue';
@@ -109,6 +112,7 @@ export async function runBatch(
     if (options.keep || failed.length > 0) {
       const state = records.every(cameUp) ? undefined : failedStartState;
       if (options.quiet !== true && (await hasRunningMachines(spec))) note(keptClusterHelp(spec, state));
-    } else if (stopsAfterwards) await progress.step('stop the cluster', () => down(spec, { purge: false }));
+    } else if (built && stopsAfterwards)
+      await progress.step('stop the cluster', () => down(built, { purge: false }));
   }
 }

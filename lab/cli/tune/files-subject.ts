@@ -15,7 +15,7 @@ import { resolveSettings, withAssignments } from '../../stack/settings.ts';
 import { shortHash } from '../../util/ids/short-hash.ts';
 import { auditCluster } from '../audit/audit-cluster.ts';
 import { openCluster, type OpenedCluster } from '../load/open-cluster.ts';
-import { stackFrom } from '../load/own-stack.ts';
+import { builtStack, stackFrom } from '../load/own-stack.ts';
 import { assignments } from '../options.ts';
 import type { CliContext } from '../program.ts';
 import { detectionRulesOf } from './detection-rules.ts';
@@ -124,7 +124,7 @@ async function patchedVariant(
   // A twin is named after its folder.
   const folder = join(copies, key, spec.stack.name);
   const { edits, ...patch } = await writePatch(path, cluster, [...changes], folder, tools);
-  const chosen = await stackFrom(folder, context);
+  const chosen = builtStack(await stackFrom(folder, context));
   // Values from --set and lab.yaml must not override those of the patch.
   const changed = assignments(changes.flatMap(({ set = [] }) => set));
   const given = Object.entries({ ...givenSettings, ...changed }).filter(

@@ -3,7 +3,7 @@ import { scenarioFiles, type Scenario } from '../../scenario.ts';
 import { HostError } from '../../util/errors.ts';
 import { scenarioNamed } from '../registry/scenarios.ts';
 import { loadScenario } from '../load/own-scenario.ts';
-import { stackFrom } from '../load/own-stack.ts';
+import { builtStack, stackFrom } from '../load/own-stack.ts';
 import type { Job } from '../../campaigns/workers/job.ts';
 import { rehearsalScenarios } from '../../../scenarios/parts/rehearsal/scenarios.ts';
 
@@ -12,7 +12,7 @@ import { rehearsalScenarios } from '../../../scenarios/parts/rehearsal/scenarios
 await work(async ({ spec, twin: twinFacts, scenario: asked }, signal) => {
   const { env, stdin, stdout, stderr } = process;
   const context = { cwd: process.cwd(), env, stdin, stdout, stderr, signal, exitWith: () => undefined };
-  const { stack, ownStack } = await stackFrom(spec.ownStack?.file ?? spec.stack, context);
+  const { stack, ownStack } = builtStack(await stackFrom(spec.ownStack?.file ?? spec.stack, context));
   const planHashNow = ownStack?.plan;
   const planHashAtStart = spec.ownStack?.plan;
   if (planHashNow !== planHashAtStart) throw changedFileError(ownStack?.file);

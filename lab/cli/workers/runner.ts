@@ -1,5 +1,5 @@
 import { cacheFolder } from '../../machines/host/folders.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import { isOfProject, type AnySpec } from '../../run/cluster/spec.ts';
 import type { Pool, PoolOptions } from '../../campaigns/workers/pool.ts';
 import { freeOnHost, jobsThatFit, reducedJobs, type Jobs } from '../../campaigns/workers/room.ts';
 import type { CliContext } from '../program.ts';
@@ -37,20 +37,25 @@ export async function withRunner<T>(
       pool = await openPool({ ...poolOptions, program: new URL('main.ts', import.meta.url) });
     }
     return await work({
-      ready: (spec, progress) => prepareHost(context, spec, progress),
+      ready: async (spec, progress) => {
+        // Vagrant itself says what a user's project lacks.
+        if (!isOfProject(spec)) await prepareHost(context, spec, progress);
+      },
       run: async (spec, scenario, options) => {
-        const { project } = spec.stack;
-        if (project !== undefined) {
+        if (isOfProject(spec)) {
           projects ??= import('../labs/project.ts').then(({ projectRunner }) => projectRunner(context));
-          return await (await projects).run(project, spec, scenario, options);
+          return await (await projects).run(spec, scenario, options);
         }
         // The runs of one command may have different settings, and so different findings.
         await spec.stack.audit?.(spec.settings);
         return await (pool?.run ?? runOnce)(spec, scenario, options);
       },
       writePage,
-      remove: (spec, progress) =>
-        pool?.forget(spec) ?? progress.step('remove the cluster', () => down(spec, { purge: true })),
+      remove: async (spec, progress) => {
+        // A project's machines are the user's.
+        if (isOfProject(spec)) return;
+        await (pool?.forget(spec) ?? progress.step('remove the cluster', () => down(spec, { purge: true })));
+      },
     });
   } finally {
     await using cleanup = new AsyncDisposableStack();
@@ -70,7 +75,7 @@ interface JobOptions {
 export async function jobsOf(
   context: CliContext,
   asked: JobOptions,
-  spec: LabSpec,
+  spec: AnySpec,
   runs: number,
 ): Promise<number> {
   if (runs === 1 || asked.jobs === 1) return 1;
@@ -83,13 +88,13 @@ export async function jobsOf(
 async function possibleJobs(
   context: CliContext,
   { jobs, keep, keepFailed }: JobOptions,
-  spec: LabSpec,
+  spec: AnySpec,
 ): Promise<Jobs> {
-  const { home: labsFolder, name, provider, stack, settings } = spec;
   if (keep === true || keepFailed === true)
     return reducedJobs(jobs ?? 1, 1, `--keep${keep === true ? '' : '-failed'} needs all runs on one cluster`);
-  if (provider.copyOptions === undefined)
-    return reducedJobs(jobs ?? 1, 1, `provider ${provider.name} cannot copy a cluster`);
+  if (isOfProject(spec) || spec.provider.copyOptions === undefined)
+    return reducedJobs(jobs ?? 1, 1, `provider ${spec.provider.name} cannot copy a cluster`);
+  const { home: labsFolder, name, provider, stack, settings } = spec;
   const topology = stack.topology(settings);
   const { expectedAccelerator } = await import('../../providers/qemu/choose-accelerator.ts');
   const providerOptions = { ...provider.copyOptions, home: labsFolder };

@@ -13,7 +13,7 @@ import { replicationIn } from '../../software/replications.ts';
 /** The facts of a run that an explanation may use. */
 export interface Run extends Pick<
   RunRecord,
-  'settings' | 'twin' | 'clients' | 'cluster' | 'inspections' | 'measurement' | 'healthyLogs'
+  'kind' | 'settings' | 'twin' | 'clients' | 'cluster' | 'inspections' | 'measurement' | 'healthyLogs'
 > {
   manager: ManagerProgram;
   replication: ReplicationProgram;

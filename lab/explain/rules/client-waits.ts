@@ -49,7 +49,7 @@ export function clientWaits(stall: Stall): Claim[] {
  * and NFS waits for `timeo`.
  */
 function isBeyondRetries({ atMs, isAfterTakeover }: ServiceBack, connectedMs: number, stall: Stall): boolean {
-  if (stall.measurement === undefined) return false;
+  if (stall.kind === 'built') return false;
   if (!isAfterTakeover) return true;
   const timeoMs = stall.service?.protocol === 'nfs-append' ? 100 * effectiveTimeoOf(stall.settings) : 0;
   return connectedMs - stall.startMs > Math.max(2 * (atMs - stall.startMs), timeoMs) + longWaitMs;

@@ -121,7 +121,7 @@ export function slowFencing(stall: Stall): Claim[] {
     const sbd = sbdTimerOf(server, { fromMs, toMs }, stall);
     const fenced = between(stall, fromMs, toMs, { kind: 'fenced', subject: server }).at(-1);
     // The steps of a real cluster do not name the timer of SBD, so this claim replaces the whole step.
-    const isStep = stall.measurement !== undefined && sbd !== undefined;
+    const isStep = stall.kind !== 'built' && sbd !== undefined;
     const lostMs = lastMs(stall, fromMs, { kind: 'peer-dead', subject: server });
     return {
       fromMs: isStep && fromMs - lostMs < longWaitMs ? lostMs : fromMs,
@@ -140,8 +140,7 @@ export function slowFencing(stall: Stall): Claim[] {
 
 /** A real cluster may have another fence device besides SBD, so `msgwait` only counts if the wait fits it. */
 function sbdTimerOf(server: string, span: Span, stall: Stall): string | undefined {
-  if (stall.measurement === undefined)
-    return settingOf(stall, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
+  if (stall.kind === 'built') return settingOf(stall, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
   const [watchdog] = between(stall, span.fromMs, span.toMs, { shows: 'watchdog-awaited', server });
   if (watchdog !== undefined) return `stonith-watchdog-timeout=${watchdog.value}`;
   return lengthOf(span) >= msOf(stall.settings['sbd.msgwait'])

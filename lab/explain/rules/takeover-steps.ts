@@ -170,7 +170,7 @@ function earliestStartMs(name: string, span: Span, stall: Stall): number {
   if (logsOfResources === 'takeover') return lengthOf(span) > longestScriptMs ? toMs : repairMs(span, stall);
   // Unless a stack describes the steps, or lab sees the detection, there may be others before this one.
   const isGuessed = describedTakeovers(stall).length === 0 && !seesDetection(stall);
-  const mayHideOthers = stall.measurement !== undefined || isGuessed;
+  const mayHideOthers = stall.kind !== 'built' || isGuessed;
   if (logsOfResources === 'nothing' && mayHideOthers && !isSeenToBegin(name, span, stall)) return toMs;
   const runsOnItsOwn =
     ['manager-restart', 'form'].includes(name) || lastMs(stall, toMs, { kind: 'vm-started' }) > 0;
@@ -183,7 +183,7 @@ function earliestStartMs(name: string, span: Span, stall: Stall): number {
  * detection began.
  */
 function silentSinceMs({ toMs }: Span, stall: Stall): number {
-  if (stall.measurement === undefined) return -Infinity;
+  if (stall.kind === 'built') return -Infinity;
   const contact = before(stall, toMs, { kind: ['contact-lost', 'contact-regained'], node: stall.holder });
   return contact?.kind === 'contact-lost' ? contact.atMs : toMs;
 }

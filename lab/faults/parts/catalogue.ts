@@ -26,7 +26,15 @@ import { reset } from '../reset.ts';
 import { slowDisk } from '../slow-disk.ts';
 import { delayed, lossy, throttled } from '../slow-link.ts';
 import { stopService } from '../stop-service.ts';
-import { affectedTrafficOf, diskOf, mountOf, nicOf } from './fault-site.ts';
+import {
+  affectedTrafficOf,
+  diskOf,
+  mountOf,
+  networkFor,
+  replicationOf,
+  targetsFor,
+  nicOf,
+} from './fault-site.ts';
 import { numberOption, faultOf, type NamedFault } from './named-fault.ts';
 
 export type { NamedFault };
@@ -155,7 +163,7 @@ export const namedFaults: readonly NamedFault[] = [
         .optional()
         .describe('port number (default: the replication port)'),
     },
-    ({ port }, { targets }, limits) => portCut(port ?? targets.replication.tcpPort, limits),
+    ({ port }, site, limits) => portCut(port ?? replicationOf(site).tcpPort, limits),
   ),
   faultOf(
     'large-frames',
@@ -168,8 +176,8 @@ export const namedFaults: readonly NamedFault[] = [
         .describe('largest packet that passes (default: 1000)'),
       network: z.string().optional().describe('network (default: the replication network)'),
     },
-    ({ bytes, network }, { targets, topology }, limits) => {
-      const { cidr } = named('network', network ?? targets.networks.replication, topology.networks);
+    ({ bytes, network }, site, limits) => {
+      const { cidr } = named('network', network ?? networkFor('replication', site), site.topology.networks);
       return largeFrames(cidr, bytes, limits);
     },
   ),
@@ -185,7 +193,10 @@ export const namedFaults: readonly NamedFault[] = [
     'stop a service cleanly',
     'state in systemd',
     { service: unitName.optional().describe('systemd unit (default: the cluster manager)') },
-    ({ service }, { targets }, limits) => stopService(service ?? targets.clusterService, limits),
+    ({ service }, site, limits) => {
+      const hint = 'name a unit, e.g. service=patroni';
+      return stopService(service ?? targetsFor('the cluster manager', hint, site).clusterService, limits);
+    },
   ),
   faultOf(
     'kill-daemon',
@@ -200,8 +211,12 @@ export const namedFaults: readonly NamedFault[] = [
         .default('KILL')
         .describe('KILL ends the processes, STOP freezes them (default: KILL)'),
     },
-    ({ daemon, signal }, { targets }, limits) => {
-      const daemons = targets.daemons.map((each) => ({ ...each, name: each.process }));
+    ({ daemon, signal }, site, limits) => {
+      const hint = 'use stop-service with service=<unit>; to kill a process, use a step with run, or lab ssh';
+      const daemons = targetsFor('the daemons', hint, site).daemons.map((each) => ({
+        ...each,
+        name: each.process,
+      }));
       return killDaemon(named('daemon', daemon ?? daemons[0]?.name ?? '', daemons), signal, limits);
     },
   ),

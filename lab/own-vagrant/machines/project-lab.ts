@@ -16,7 +16,7 @@ import { hypervisorNamed, keepMachinesOption } from './vagrant.ts';
 import { findProcesses } from '../../util/programs/find-processes.ts';
 
 /** All that faults need to know about the user's system. */
-export const anyLinux: Platform = {
+const anyLinux: Platform = {
   name: 'own',
   title: 'the box of the Vagrantfile',
   init: 'systemd',

@@ -10,7 +10,34 @@ import { HostError, UsageError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { pause } from '../../util/time/wait.ts';
 import { machineOfTarget } from '../targets/roles.ts';
-import type { ProjectPartition } from '../../project-scenario.ts';
+import { serversOf } from '../../machines/topology.ts';
+import type { Lab } from '../../provider.ts';
+import type { Roles, WithoutModel } from '../../scenario.ts';
+import type { VagrantProject } from '../../stack/vagrant-project.ts';
+import { listed } from '../../util/text/counted.ts';
+import type { KnownMachines } from '../machines/known-machines.ts';
+import { activeServer } from '../targets/active-server.ts';
+import { checkedTarget } from '../targets/inside-project.ts';
+import { hasVictim, type Drill } from './drill.ts';
+
+/** The machines as the snapshot has them, and what is to be measured on them. */
+export interface RestoredProject {
+  project: VagrantProject;
+  known: KnownMachines;
+  lab: Lab;
+  request: MeasureRequest;
+  /** How long a target may take until it works. */
+  worksWithinMs: number;
+}
+
+export interface Cast {
+  roles: Roles;
+  /** The value of the setting `on` that repeats this run. */
+  on: string;
+  clients: Client[];
+  cutOff: Client | undefined;
+  notChecked: Measurement['notChecked'];
+}
 
 /** lab's stays on the clients. Disposing of it ends them. */
 export interface Visits extends AsyncDisposable {
@@ -57,26 +84,69 @@ export function openVisits(
   };
 }
 
+export async function castOf(
+  { known, lab, request, worksWithinMs }: RestoredProject,
+  { scenario: { withoutModel }, on: asked }: Drill,
+  visits: Visits,
+  signal: AbortSignal,
+): Promise<Cast> {
+  const all = await awaitAll(request.targets.map((target) => visits.prepare(target, worksWithinMs)));
+  const servers = serversOf(lab.topology).map(({ name }) => name);
+  const asksActive = asked === 'active' && withoutModel.breaks !== 'named';
+  const active = asksActive ? await activeServer(lab, known.machines, all, { signal }) : undefined;
+  const takesEach = asked === 'active' && active === undefined && hasVictim(withoutModel);
+  const on = takesEach ? (servers[0] ?? '') : asked;
+  const { roles, broken } = rolesOf(
+    withoutModel.breaks,
+    servers,
+    on === 'active' ? { active } : { victim: on },
+  );
+  const clients = clientsBeside(broken, all);
+  const cast = { roles, on, clients, cutOff: undefined, notChecked: [] };
+
+  const partition = withoutModel.cutsOff?.(roles);
+  if (partition === undefined) return cast;
+  const writer = await cutOffWriterOf(partition, clients, visits, (target) =>
+    checkedTarget(target, lab, known.machines, signal),
+  );
+  if ('notChecked' in writer) return { ...cast, notChecked: [writer.notChecked] };
+  return { ...cast, clients: [...new Set([...clients, writer.client])], cutOff: writer.client };
+}
+
+/** Returns the roles, and the servers that go down. A `victim` gets the role that the scenario breaks. */
+export function rolesOf(
+  breaks: WithoutModel['breaks'],
+  servers: readonly string[],
+  { active = servers[0] ?? '', victim }: { active?: string | undefined; victim?: string },
+): { roles: Roles; broken: readonly string[] } {
+  const first = victim ?? active;
+  const other = servers.find((each) => each !== first) ?? first;
+  const isStandbyNamed = breaks === 'standby' && victim !== undefined;
+  const roles = isStandbyNamed ? { active: other, standby: first } : { active: first, standby: other };
+  if (breaks === 'named') return { roles, broken: [] };
+  return { roles, broken: breaks === 'all' ? servers : [roles[breaks]] };
+}
+
 /** A writer would go down with its machine. @throws UsageError if no client is left */
-export function clientsBeside(victim: string | undefined, clients: readonly Client[]): Client[] {
-  const others = clients.filter(({ target }) => victim === undefined || machineOfTarget(target) !== victim);
+function clientsBeside(broken: readonly string[], clients: readonly Client[]): Client[] {
+  const others = clients.filter(({ target }) => !broken.includes(machineOfTarget(target) ?? ''));
   if (others.length > 0) return others;
   throw new UsageError(
-    `every target is used on ${victim ?? ''}, so no client would be left when lab breaks it`,
+    `every target is used on ${listed(broken)}, so no client would be left when lab breaks it`,
     'add a target on another machine to lab.yaml, or leave this one out of servers',
   );
 }
 
 /** The writer on the far side of a partition; or why there is none. */
-export type CutOffWriter = { client: Client } | { notChecked: Measurement['notChecked'][number] };
+type CutOffWriter = { client: Client } | { notChecked: Measurement['notChecked'][number] };
 
 /**
  * A split brain shows as lost writes only if both sides have a writer. So one of two clients joins the server
  * that is cut off. A single client gets a second writer, on that server itself.
  * @param ensureInside throws if a target is outside the project; a name or a path may mean something else there
  */
-export async function cutOffWriterOf(
-  { server, takesClient }: ProjectPartition,
+async function cutOffWriterOf(
+  { server, takesClient }: { server: string; takesClient: boolean },
   clients: readonly Client[],
   visits: Visits,
   ensureInside: (target: Target) => Promise<unknown>,

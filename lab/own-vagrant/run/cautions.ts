@@ -61,6 +61,7 @@ interface Observed {
   /** The servers without a journal. */
   unfollowed: readonly string[];
   hasAskedHealth: boolean;
+  expectsNoTakeover: boolean;
   hasSkippedLock: boolean;
   /** The types of the file systems that the clients use. */
   mountTypes: readonly string[];
@@ -70,13 +71,17 @@ const spreadsFiles = /gluster|ceph|lustre|beegfs|mfs|moosefs/;
 
 export function notCheckedOnProject(
   { healthy }: VagrantProject,
-  { unfollowed, hasAskedHealth, hasSkippedLock, mountTypes }: Observed,
+  { unfollowed, hasAskedHealth, expectsNoTakeover, hasSkippedLock, mountTypes }: Observed,
 ): Measurement['notChecked'] {
   const whyNoHealth =
     healthy === undefined ? 'that needs a command healthy in lab.yaml' : 'the run ended before that';
   return [
     unfollowed.length > 0 && { what: `what ${listed(unfollowed)} logged`, why: 'that needs journalctl' },
     !hasAskedHealth && { what: 'whether the cluster became healthy again', why: whyNoHealth },
+    expectsNoTakeover && {
+      what: 'whether this fault caused a needless takeover',
+      why: "lab does not know the cluster's timers",
+    },
     mountTypes.some((type) => spreadsFiles.test(type)) && {
       what: 'files that the volume may keep on other servers',
       why: 'each client writes to one file',

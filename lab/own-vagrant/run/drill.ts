@@ -1,9 +1,13 @@
-import type { ProjectScenario } from '../../project-scenario.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { ProjectSpec } from '../../run/cluster/spec.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
-import type { Scenario } from '../../scenario.ts';
+import {
+  isPortable,
+  whyUnsuited,
+  type PortableScenario,
+  type Scenario,
+  type WithoutModel,
+} from '../../scenario.ts';
 import { textSetting } from '../../stack/settings.ts';
-import type { VagrantProject } from '../../stack/vagrant-project.ts';
 import { UsageError } from '../../util/errors.ts';
 import { named } from '../../util/input/did-you-mean.ts';
 import { ensurePrograms, type KnownMachines } from '../machines/known-machines.ts';
@@ -12,33 +16,33 @@ import { serversOf } from '../targets/roles.ts';
 
 /** A scenario that can run on the machines of a project. */
 export interface Drill {
-  spec: LabSpec;
-  scenario: Scenario;
-  steps: ProjectScenario;
+  spec: ProjectSpec;
+  scenario: PortableScenario;
   /** The server to break, `each`, or `active`. */
   on: string;
 }
 
+/** True if the scenario breaks one server, which `--on` can name. */
+export const hasVictim = ({ breaks }: WithoutModel): boolean => breaks === 'active' || breaks === 'standby';
+
 /** @throws UsageError if the scenario does not apply to the machines; HostError if one lacks a program */
-export function drillOf(
-  project: VagrantProject,
-  { machines }: KnownMachines,
-  spec: LabSpec,
-  scenario: Scenario,
-): Drill {
+export function drillOf({ machines }: KnownMachines, spec: ProjectSpec, scenario: Scenario): Drill {
   const { stack, settings } = spec;
-  const steps = scenario.onProject;
-  if (steps === undefined) throw new TypeError(`${scenario.name} has no steps for a Vagrant project`);
+  const { project } = stack;
+  // The machines may not have been known when the scenario was chosen.
+  const why = whyUnsuited(scenario, spec);
+  if (why !== undefined || !isPortable(scenario))
+    throw new UsageError(`${scenario.name} does not apply to ${stack.name}: ${why ?? ''}`);
   if (project.targets.length === 0) throw new UsageError('lab.yaml names no targets', proposalOf(machines));
 
-  const on = steps.hasVictim ? textSetting(settings, 'on') : 'active';
+  const on = hasVictim(scenario.withoutModel) ? textSetting(settings, 'on') : 'active';
   const choices = ['active', 'each', ...serversOf(project, machines)].map((name) => ({ name }));
   named('server', on, choices, '--on: ');
 
-  const faults = steps.faults?.(stack.topology(), stack.faultTargets(settings)) ?? [];
+  const faults = scenario.withoutModel.faults?.(stack.topology()) ?? [];
   const programs = faults.flatMap((fault) => fault.programs ?? []);
   ensurePrograms(machines, programs, scenario.name);
-  return { spec, scenario, steps, on };
+  return { spec, scenario, on };
 }
 
 /**

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { Target } from '../../real-cluster/kinds/target.ts';
 import type { MeasureRequest } from '../../real-cluster/request.ts';
 import { problemsOf } from '../../results/cluster/health.ts';
-import type { LabSpec } from '../../run/cluster/spec.ts';
+import type { ProjectSpec } from '../../run/cluster/spec.ts';
 import type { FinishedRun } from '../../run/record/save-record.ts';
 import type { RunOptions } from '../../run/run-once.ts';
 import type { Scenario } from '../../scenario.ts';
@@ -22,8 +22,8 @@ import { closeWayOut, ensureWayOutCloses } from '../machines/way-out.ts';
 import { untilHealthy } from '../targets/healthy.ts';
 import { checkedTarget } from '../targets/inside-project.ts';
 import { ensureMachinesExist, serversOf, targetsOf } from '../targets/roles.ts';
-import { openVisits } from './cast.ts';
-import { runScenario, type RestoredProject } from './run-scenario.ts';
+import { openVisits, type RestoredProject } from './cast.ts';
+import { runOnProject } from './project-site.ts';
 import { commonHypervisor } from '../machines/vagrant.ts';
 import { drillOf, onEachVictim } from './drill.ts';
 
@@ -34,9 +34,9 @@ export interface ProjectSession {
   /** The results of the command `healthy` at the start. */
   readonly health: Health;
   /** Shows that every target works. @throws HostError */
-  tryTargets(spec: LabSpec, command: ProjectCommand): Promise<void>;
+  tryTargets(spec: ProjectSpec, command: ProjectCommand): Promise<void>;
   /** Runs a scenario on one server, or on each in turn. */
-  run(spec: LabSpec, scenario: Scenario, options: RunOptions): Promise<FinishedRun[]>;
+  run(spec: ProjectSpec, scenario: Scenario, options: RunOptions): Promise<FinishedRun[]>;
   /** Puts the machines back as they were. */
   close(progress: Progress): Promise<void>;
 }
@@ -52,10 +52,10 @@ const offlineSeconds = 120;
  * @throws UsageError if lab cannot break this project; HostError if it does not come up
  */
 export async function openSession(
-  project: VagrantProject,
-  spec: LabSpec,
+  spec: ProjectSpec,
   command: ProjectCommand & { onStarted: () => Promise<void> },
 ): Promise<ProjectSession> {
+  const { project } = spec.stack;
   await using opening = new AsyncDisposableStack();
   opening.use(await takeProject(project, 'running scenarios', command));
   const provider = commonHypervisor([spec.provider.name], project);
@@ -70,7 +70,7 @@ export async function openSession(
 
   /** Calls `work` with the machines as the snapshot has them. The first call takes it. */
   async function fromSnapshot<T>(
-    { settings, stack, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
+    { settings, stack, maxStallSeconds = stack.maxStallSeconds }: ProjectSpec,
     { progress, signal }: Pick<ProjectCommand, 'progress' | 'signal'>,
     work: (restored: RestoredProject) => Promise<T>,
   ): Promise<T> {
@@ -112,9 +112,9 @@ export async function openSession(
         );
       }),
     run: async (asked, scenario, options) => {
-      const drill = drillOf(project, known, asked, scenario);
+      const drill = drillOf(known, asked, scenario);
       return await onEachVictim(drill, serversOf(project, known.machines), (each) =>
-        fromSnapshot(asked, options, (restored) => runScenario(restored, each, options)),
+        fromSnapshot(asked, options, (restored) => runOnProject(restored, each, options)),
       );
     },
     close: async (closing) => {
@@ -167,7 +167,7 @@ function measureRequestOf(
   project: VagrantProject,
   { machines, accelerator }: KnownMachines,
   targets: readonly Target[],
-  { settings: asked, maxStallSeconds }: Pick<LabSpec, 'settings' | 'maxStallSeconds'>,
+  { settings: asked, maxStallSeconds }: Pick<ProjectSpec, 'settings' | 'maxStallSeconds'>,
 ): MeasureRequest {
   const intervalMs = numberSetting(asked, 'probe.intervalMs') || (accelerator === 'tcg' ? 250 : 100);
   const settings = { ...asked, 'probe.intervalMs': intervalMs };

@@ -1,17 +1,16 @@
-import { randomBytes } from 'node:crypto';
 import type { WriterData } from '../../probe.ts';
 import type { ClusterFacts, ServiceFacts } from '../../results/cluster/cluster-facts.ts';
-import { isOwnClient, ownClientWorkload } from '../../results/clients/own-client.ts';
+import { ownClientWorkload } from '../../results/clients/own-client.ts';
 import { commandSettings } from '../../results/command-settings.ts';
 import { confirmedTakeovers } from '../../results/clients/who-answered.ts';
 import { notableLines } from '../../software/run-logs.ts';
 import type { Period, TimelineEvent } from '../../results/events/timeline.ts';
 import { measurementScenario, type Measurement, type SeenTakeover } from '../../results/measurement.ts';
-import { recordSchema, type ClientResult, type RunRecord, type Window } from '../../results/record.ts';
-import { clientResult, lockEvents, writerEvents } from '../../run/record/build-record.ts';
+import type { RunRecord } from '../../results/record.ts';
+import type { Described, Observed } from '../../run/record/build-record.ts';
+import { runId, type RunIdentity } from '../../run/record/identity.ts';
 import { round } from '../../run/observe/journal.ts';
 import type { Settings } from '../../stack.ts';
-import { idTime } from '../../util/ids/id-time.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
 import { withShownUrls } from '../../util/text/shown-url.ts';
 import { isNfs, settingsOfMount } from '../clients/mounts.ts';
@@ -24,23 +23,34 @@ import { describeTakeovers, takeoversOf, heldRolesOf, withAcceptingServers } fro
 import { measuredPeriod, outagesIn, windowsOf, windowsOfScenario } from './windows.ts';
 import { parseLog } from '../../software/syslog.ts';
 
-/**
- * Returns what was seen in a measurement, and the files to keep beside it. Nothing is explained or judged
- * yet.
- */
-export function recordOfMeasurement(seen: Observations): { facts: RunRecord; files: Map<string, string> } {
-  const { request, journal, servers, beganMs, locks, calls } = seen;
-  const data = seen.data.map((writer) => untilStop(writer, seen.stoppedMs));
-  const durationMs = round(journal.nowMs());
-  const reported = [
-    ...journal.events,
-    ...writerEvents(
-      data.filter(({ client }) => !isOwnClient(client)),
-      null,
-    ),
-    ...lockEvents(locks),
-    ...unreadEvents(seen),
-  ]
+/** Returns what was seen of a cluster that lab has no model of. */
+export function observedInMeasurement(seen: Observations, identity = identityOf(seen)): Observed {
+  const { readBacks, locks, calls, lost } = seen;
+  const writers = seen.data.map((writer) => ({
+    ...untilStop(writer, seen.stoppedMs),
+    workload: seen.clients.find(({ name }) => name === writer.client)?.workload ?? ownClientWorkload,
+  }));
+  const settings = { ...settingsOf(seen), ...identity.settings };
+  return {
+    identity: { ...identity, settings },
+    writers,
+    readBacks,
+    locks,
+    ...(calls.length > 0 && { applications: calls.filter(({ client }) => !lost.has(client)) }),
+    logs: logFilesOf(seen),
+    describe: (run) => describe(seen, writers, settings, run),
+  };
+}
+
+function describe(
+  seen: Observations,
+  data: readonly WriterData[],
+  settings: Settings,
+  run: Pick<RunRecord, 'events' | 'durationMs' | 'broken'>,
+): Described {
+  const { request, servers, beganMs } = seen;
+  const { durationMs } = run;
+  const reported = [...run.events, ...unreadEvents(seen)]
     .filter(({ atMs }) => atMs >= 0)
     .sort((a, b) => a.atMs - b.atMs);
   const { exclusive: tenures, shared } = heldRolesOf(reported, beganMs, durationMs);
@@ -58,19 +68,11 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
   const ofScenario = seen.windows && windowsOfScenario(data, measured, seen.windows, maxStallSeconds);
   const windows =
     data.length === 0 ? [] : (ofScenario ?? windowsOf(data, measured, confirmed, maxStallSeconds));
-  const settings = settingsOf(seen);
-  const files = logFilesOf(seen);
-  const facts: RunRecord = {
-    ...identityOf(seen),
+  return {
+    accelerator: 'real',
     cluster: clusterFactsOf(seen, settings, events, outages),
     measurement,
-    verdict: 'unknown',
-    broken: data.length === 0 ? lostSentence(seen) : null,
-    durationMs,
-    settings,
-    stallSeconds: windows[0]?.stallSeconds ?? null,
-    clients: data.map((writer) => clientResultOf(writer, seen, windows)),
-    ...(calls.length > 0 && { applications: calls.filter(({ client }) => !seen.lost.has(client)) }),
+    broken: run.broken ?? (data.length === 0 ? lostSentence(seen) : null),
     windows,
     tenures,
     events,
@@ -79,42 +81,24 @@ export function recordOfMeasurement(seen: Observations): { facts: RunRecord; fil
     ...(servers.inspections.outages.length > 0 && { inspections: servers.inspections }),
     clocks: clocksOf(seen),
     versions: Object.fromEntries(servers.servers.map(({ facts: { name, versions } }) => [name, versions])),
-    locks,
-    files: [...files.keys()],
+    host: { os: process.platform, node: process.version },
   };
-  return { facts, files };
 }
 
-/** Returns the fields that name the run, and those that only a lab has. */
-function identityOf({ request, journal, clients }: Observations) {
+function identityOf({ request, journal, clients }: Observations): RunIdentity {
   const { name, targets } = request;
   const [first] = clients;
-  const stack = name ?? first?.folder?.mount.source ?? first?.target.text ?? '';
-  const slug = (name ?? '')
-    .toLowerCase()
-    .match(/[a-z0-9]+/g)
-    ?.join('-')
-    .slice(0, 40);
-  const id = [idTime(journal.startedAt), measurementScenario, slug, randomBytes(2).toString('hex')];
+  const words = name?.toLowerCase().match(/[a-z0-9]+/g) ?? [];
   return {
-    schema: recordSchema,
-    id: id.filter(Boolean).join('-'),
-    stack,
-    edition: 'current',
+    id: runId(journal.startedAt, measurementScenario, words.join('-').slice(0, 40)),
+    kind: 'real',
+    stack: name ?? first?.folder?.mount.source ?? first?.target.text ?? '',
     provider: 'none',
-    accelerator: 'real',
-    lab: null,
     scenario: measurementScenario,
     title: `measurement of ${targets.map(({ text }) => text).join(' and ')}`,
     startedAt: journal.startedAt.toISOString(),
-    blow: null,
-    faults: [],
-    phases: [],
-    final: null,
-    checks: [],
-    host: { os: process.platform, node: process.version },
-    load: null,
-  } satisfies Partial<RunRecord>;
+    settings: {},
+  };
 }
 
 /** A writer goes on while its connection is broken. The others would seem to stall meanwhile. */
@@ -136,11 +120,6 @@ function unreadEvents({ readBacks, stoppedMs }: Observations): TimelineEvent[] {
 
 function lostSentence({ lost }: Observations): string {
   return [...lost].map(([client, why]) => `lab lost ${client}: ${why}`).join('; ');
-}
-
-function clientResultOf(writer: WriterData, seen: Observations, windows: readonly Window[]): ClientResult {
-  const workload = seen.clients.find(({ name }) => name === writer.client)?.workload ?? ownClientWorkload;
-  return { ...clientResult(writer, seen.readBacks, windows), workload };
 }
 
 /** Returns the user's settings, and those of the cluster that lab could read. */

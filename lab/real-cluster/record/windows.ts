@@ -1,12 +1,10 @@
 import type { WriterData } from '../../probe.ts';
 import { withoutBriefSuccesses } from '../../results/clients/recovery.ts';
-import { longestStall } from '../../results/clients/stall.ts';
 import { toleratedSeconds } from '../../results/clients/stalls-outside-windows.ts';
 import type { Period } from '../../results/events/timeline.ts';
-import { highest } from '../../results/figures.ts';
 import { noLimitTerm, type SeenTakeover } from '../../results/measurement.ts';
 import type { Window } from '../../results/record.ts';
-import { roundedStall } from '../../run/record/build-record.ts';
+import { measureWindow } from '../../run/record/measure-window.ts';
 import { maxStallBudget } from '../../run/record/window-budget.ts';
 import { longestMeasurementMs } from '../when-to-end.ts';
 import { takeoverSlackMs } from './takeovers.ts';
@@ -84,14 +82,12 @@ export function windowsOf(
     return next === undefined ? measured.endMs : Math.round((previous.endMs + next.startMs) / 2);
   };
   const names = namesOf(outages.map(takeoverIn));
-  return outages.map((outage, n) => ({
-    name: names[n] ?? '',
-    title: titleOf(takeoverIn(outage)),
-    ...measuredStalls(data, { startMs: borderBefore(n), endMs: borderBefore(n + 1) }),
-    phases: [],
-    budget: budgetOf(maxStallSeconds),
-    prediction: null,
-  }));
+  const writers = data.map(withSteadySamples);
+  return outages.map((outage, n) => {
+    const label = { name: names[n] ?? '', title: titleOf(takeoverIn(outage)) };
+    const period = { startMs: borderBefore(n), endMs: borderBefore(n + 1) };
+    return measureWindow({ ...label, ...period }, writers, budgetOf(maxStallSeconds));
+  });
 }
 
 /** Returns the windows of a scenario on a Vagrant project. */
@@ -101,34 +97,15 @@ export function windowsOfScenario(
   opened: readonly ScenarioWindow[],
   maxStallSeconds: number | undefined,
 ): Window[] {
-  return opened.map(({ name, title, startMs, without }, n) => {
-    const endMs = opened[n + 1]?.startMs ?? Math.max(startMs, measured.endMs);
-    const writers = data.filter(({ client }) => client !== without);
-    return {
-      name,
-      title,
-      ...measuredStalls(writers, { startMs, endMs }),
-      ...(without !== undefined && { without }),
-      phases: [],
-      budget: budgetOf(maxStallSeconds),
-      prediction: null,
-    };
+  const writers = data.map(withSteadySamples);
+  return opened.map((window, n) => {
+    const endMs = opened[n + 1]?.startMs ?? Math.max(window.startMs, measured.endMs);
+    return measureWindow({ ...window, endMs }, writers, budgetOf(maxStallSeconds));
   });
 }
 
-function measuredStalls(
-  data: readonly WriterData[],
-  { startMs, endMs }: Period,
-): Pick<Window, 'startMs' | 'endMs' | 'stalls' | 'worst' | 'stallSeconds'> {
-  const stalls = data.flatMap(({ client, samples, intervalMs }) => {
-    const stall = longestStall(withoutBriefSuccesses(samples, intervalMs), intervalMs, {
-      fromMs: startMs,
-      toMs: endMs,
-    });
-    return stall === undefined ? [] : roundedStall({ client, ...stall });
-  });
-  const worst = highest(stalls, ({ seconds }) => seconds);
-  return { startMs, endMs, stalls, worst: worst?.client ?? null, stallSeconds: worst?.seconds ?? null };
+function withSteadySamples(writer: WriterData): WriterData {
+  return { ...writer, samples: withoutBriefSuccesses(writer.samples, writer.intervalMs) };
 }
 
 /** An outage is only called a failover if lab has seen one. The names are those of a lab's scenarios. */

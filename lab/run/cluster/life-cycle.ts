@@ -14,14 +14,14 @@ import {
 import type { Progress } from '../../util/progress.ts';
 import type { Lab, Provider } from '../../provider.ts';
 import { injectManually, ensureSupported, type ManualFaultOptions } from './manual-fault.ts';
-import type { LabSpec, UpOutcome } from './spec.ts';
+import { isOfProject, type AnySpec, type LabSpec, type UpOutcome } from './spec.ts';
 import { letSettle } from './settle.ts';
 import { labRequestOf } from './description.ts';
 import { bringUp } from './up.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { InfrastructureError, UsageError } from '../../util/errors.ts';
 
-const directoryOf = ({ home, name }: LabSpec): string => labDirectory(home, name);
+const directoryOf = ({ home, name }: AnySpec): string => labDirectory(home, name);
 
 /**
  * Returns a healthy lab. `fresh` provisions it again even if it exists. If the cluster does not start, its
@@ -42,7 +42,7 @@ export async function up(
  * Attaches to a running lab, even if it is unfinished or not healthy, or if some of its machines are off.
  * @throws UsageError if there is no such lab, InfrastructureError if it is outdated or not running
  */
-export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab & Disposable> {
+export async function attach(spec: AnySpec, signal: AbortSignal): Promise<Lab & Disposable> {
   const nameOption = spec.name === spec.stack.name ? '' : ` --name ${spec.name}`;
   const upCommand = `lab up ${shellQuote(spec.ownStack?.file ?? spec.stack.name)}${nameOption}`;
   const hint = `start it with: ${upCommand}`;
@@ -53,7 +53,9 @@ export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab & 
       `cluster '${spec.name}' was built by an older version of lab`,
       `provision it again with: ${upCommand}`,
     );
-  const lab = await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });
+  const lab = isOfProject(spec)
+    ? await spec.stack.attach()
+    : await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });
   if (lab === undefined) throw new InfrastructureError(`cluster '${spec.name}' is not running`, hint);
   return disposable(lab);
 }

@@ -1,6 +1,6 @@
 import type { Lab, Provider } from '../../provider.ts';
 import type { OwnStack } from './lab-folder.ts';
-import type { Health, Settings, Stack } from '../../stack.ts';
+import type { Health, ProjectStack, Settings, Stack } from '../../stack.ts';
 
 /** The lab that a command acts on: its name, stack, settings and provider. */
 export interface LabSpec {
@@ -22,6 +22,18 @@ export interface LabSpec {
   /** True if the command takes the lab down after its run. */
   isTemporary?: boolean | undefined;
 }
+
+export type BuiltCluster = Pick<LabSpec, 'stack' | 'settings'>;
+
+/** The same for a user's Vagrant project. lab can reach its machines, but not build or destroy them. */
+export interface ProjectSpec extends Omit<LabSpec, 'stack' | 'provider'> {
+  stack: ProjectStack;
+  provider: Pick<Provider, 'name' | 'capabilities'>;
+}
+
+export type AnySpec = LabSpec | ProjectSpec;
+
+export const isOfProject = (spec: AnySpec): spec is ProjectSpec => spec.stack.project !== undefined;
 
 export interface UpOutcome {
   lab: Lab;

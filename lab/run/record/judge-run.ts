@@ -2,17 +2,16 @@ import { judge, overall, type Check } from '../../check.ts';
 import { loadWorks } from '../../checks/load-works.ts';
 import { ownClientWorks } from '../../checks/own-client-works.ts';
 import { locksKept } from '../../checks/locks-kept.ts';
-import { neverTwoActive } from '../../checks/never-two-active.ts';
 import { noAcknowledgedWriteLost } from '../../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../../checks/no-kernel-crash.ts';
 import { noMutualFencing } from '../../checks/no-mutual-fencing.ts';
 import { serviceReturns } from '../../checks/service-returns.ts';
-import { serviceStays } from '../../checks/service-stays.ts';
 import { stallWhenOwed } from '../../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../../checks/stall-within-budget.ts';
 import { provisosOf } from '../../explain/provisos.ts';
 import { withPhases } from '../../explain/phases.ts';
+import { traitsOf } from '../../results/harms.ts';
 import { lossOf, maxStallIn, onlyConnects, type CheckResult, type RunRecord } from '../../results/record.ts';
 import { stallsOutside } from '../../results/clients/stalls-outside-windows.ts';
 import { lacksReplicas } from '../../results/cluster/twin-facts.ts';
@@ -22,7 +21,7 @@ import { cameToRest } from '../../checks/came-to-rest.ts';
 
 const stallChecks = [stallWithinBudget, stallWhenOwed];
 /** If one of these fails, `service-returns` would only report the same outage again. */
-const outageChecks = [stallWithinBudget.name, 'served-when-owed'];
+const sameOutageChecks = [stallWithinBudget.name, 'served-when-owed'];
 const commonChecks = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
@@ -56,9 +55,6 @@ function withProvisos({ restsOn: earlier, ...record }: RunRecord): RunRecord {
   return restsOn.length === 0 ? record : { ...record, restsOn };
 }
 
-/** A failure of one of these checks is harm that has happened, however the scenario ends afterwards. */
-const harmChecks = [...commonChecks, neverTwoActive, noKernelCrash, noMutualFencing, serviceStays];
-
 /**
  * Judges a run whose scenario was ended by a command that failed, e.g. a repair. It fails if harm is proven, if
  * a stall was too long before that command, or if an outage has kept a fault from completing. Otherwise it is
@@ -72,10 +68,10 @@ export function judgeAfterFailedCommand(
   error: string,
 ): RunRecord {
   const record = judgeRun(facts, checks, [...extraResults, endedEarly(error)]);
-  const failed = record.checks.filter(({ verdict }) => verdict === 'fail');
-  const hasHarm = failed.some((each) => isNamedIn(harmChecks, each));
-  const hasLongStall = failed.some((each) => isNamedIn(stallChecks, each)) && stalledTooLongEarlier(record);
-  const hasOutage = failed.some(({ name }) => name === serviceReturns.name || outageChecks.includes(name));
+  const harms = record.checks.map(({ harm }) => harm);
+  const hasHarm = record.checks.some((each) => traitsOf(each).isDone);
+  const hasLongStall = harms.includes('long-stall') && stalledTooLongEarlier(record);
+  const hasOutage = harms.includes('no-service') || isOutageReported(record.checks);
   if (record.broken === null && (hasHarm || hasLongStall || (hasOutage && wasStuckInFault(record))))
     return record;
   return judgeRun({ ...facts, broken: facts.broken ?? error }, checks, extraResults);
@@ -104,6 +100,10 @@ function wasStuckInFault(record: RunRecord): boolean {
   return (
     isWaiting && record.inspections?.outages.some(({ atMs }) => atMs > last.atMs && atMs < endedMs) === true
   );
+}
+
+function isOutageReported(results: readonly CheckResult[]): boolean {
+  return results.some(({ name, verdict }) => verdict === 'fail' && sameOutageChecks.includes(name));
 }
 
 function endedEarly(why: string): CheckResult {
@@ -148,10 +148,7 @@ function withStandardResults(record: RunRecord, ofScenario: readonly CheckResult
   // they need, so a pass would mislead.
   const crash = judgeAlso([noKernelCrash, noMutualFencing]).filter(({ verdict }) => verdict === 'fail');
   const notAtRest = unlessPassed(cameToRest);
-  const isOutageReported = ofScenario.some(
-    ({ name, verdict }) => verdict === 'fail' && outageChecks.includes(name),
-  );
-  const notReturned = isOutageReported ? [] : unlessPassed(serviceReturns);
+  const notReturned = isOutageReported(ofScenario) ? [] : unlessPassed(serviceReturns);
   return [...crash, ...ofScenario, ...notReturned, ...standard, ...notAtRest];
 }
 
@@ -161,7 +158,7 @@ function inapplicableChecks(record: RunRecord): Check[] {
     ...(onlyConnects(record) || record.measurement?.rpoSeconds !== undefined
       ? [noAcknowledgedWriteLost]
       : []),
-    ...(record.measurement !== undefined && record.locks === null ? [locksKept] : []),
+    ...(record.kind !== 'built' && record.locks === null ? [locksKept] : []),
     ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
   ];
 }

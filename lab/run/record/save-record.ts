@@ -1,5 +1,6 @@
 import type { RunRecord } from '../../results/record.ts';
 import { openStore } from '../../store/open-store.ts';
+import { messageOf } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { Progress } from '../../util/progress.ts';
 
@@ -29,29 +30,49 @@ export async function saveRecord(
   return { record, directory };
 }
 
-/** Saves the facts of a run with the verdict `unknown`, so that they outlive any failure of the analysis. */
-export async function saveFacts(
-  facts: RunRecord,
-  files: ReadonlyMap<string, string>,
-  { outDirectory }: SaveOptions,
-): Promise<string> {
-  const broken = facts.broken ?? 'lab ended before it had judged the run';
-  return await openStore(outDirectory).begin({ ...facts, broken }, files);
+/** A run that has ended. Nothing is explained or judged yet. */
+export interface MadeRun {
+  facts: RunRecord;
+  /** The texts of the files beside the record, by their paths. */
+  files: ReadonlyMap<string, string>;
+  /** Explains the facts, and runs the checks. */
+  judge: (facts: RunRecord) => RunRecord;
+  /** An interruption or a bug. The error is thrown once the record has been saved. */
+  fatal?: { error: unknown } | undefined;
+}
+
+/** Returns the facts of a run as they are saved while it has no verdict. */
+export function unjudged(facts: RunRecord): RunRecord {
+  return { ...facts, broken: facts.broken ?? 'lab ended before it had judged the run' };
 }
 
 /**
- * Replaces the saved facts with the judged record.
- * @param fatal an interruption or a bug, which is thrown afterwards
+ * Saves the facts first, so that they outlive any failure of the analysis, and then the judged record.
+ * @param addFiles puts further files into the folder of the run
  */
-export async function saveVerdict(
-  { record, directory }: FinishedRun,
-  fatal: { error: unknown } | undefined,
+export async function saveAndJudge(
+  made: MadeRun,
   { outDirectory, night, progress }: SaveOptions,
-): Promise<void> {
+  addFiles?: (directory: string) => Promise<void>,
+): Promise<FinishedRun> {
+  const store = openStore(outDirectory);
+  const directory = await store.begin(unjudged(made.facts), made.files);
+  await addFiles?.(directory);
+  const { record, fatal } = judged(made);
   // An unfinished run belongs to no night. It cannot join a baseline, and a night that is resumed repeats it.
-  const { note } = await openStore(outDirectory).finish(record, fatal === undefined ? (night ?? null) : null);
+  const { note } = await store.finish(record, fatal === undefined ? (night ?? null) : null);
   if (note !== undefined) progress.note(note);
-  if (fatal === undefined) return;
+  if (fatal === undefined) return { record, directory };
   progress.note(`the run so far has been saved; see: lab explain ${shellQuote(directory)}`);
   throw fatal.error;
+}
+
+/** After a bug in the analysis, the record has the facts alone. */
+function judged({ facts, judge, fatal }: MadeRun): { record: RunRecord } & Pick<MadeRun, 'fatal'> {
+  try {
+    return { record: judge(facts), fatal };
+  } catch (error) {
+    const broken = facts.broken ?? `its analysis failed: ${messageOf(error)}`;
+    return { record: { ...facts, broken }, fatal: fatal ?? { error } };
+  }
 }

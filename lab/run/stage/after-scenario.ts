@@ -10,7 +10,7 @@ import type { Journal } from '../observe/journal.ts';
 import type { RunningSession, Session } from '../observe/session.ts';
 import type { LabSpec } from '../cluster/spec.ts';
 import { isMoving, placementFingerprint, wasReleasedAfter } from './stage-rest.ts';
-import type { OpenStage } from './stage.ts';
+import type { BuiltStage } from './stage.ts';
 import { mainWorkload } from '../../stack/lookups.ts';
 
 /** What is read from the cluster after the scenario. */
@@ -24,7 +24,7 @@ export interface EndingRun extends Pick<RunningSession, 'writers' | 'application
   lab: Lab;
   journal: Journal;
   session: Session;
-  opened: OpenStage;
+  opened: BuiltStage;
   /** False if the scenario ended early, because the cluster did not recover. */
   hasRecovered: boolean;
   progress: Progress;

@@ -1,6 +1,6 @@
 import { seededRandom } from '../../util/seeded-random.ts';
 import type { FaultDelay } from '../../results/record.ts';
-import type { Stage } from '../../scenario.ts';
+import type { BasicStage } from '../../scenario.ts';
 import { pause } from '../../util/time/wait.ts';
 import type { Journal } from '../observe/journal.ts';
 
@@ -28,12 +28,14 @@ export function drawFaultDelay(heartbeatIntervalMs: number, scenario: string, re
  * Wraps the scenario's API (`Stage`) so that it waits before the first window or fault, whichever comes
  * first.
  */
-export function delayFirstFault(
+export function delayFirstFault<Stage extends BasicStage>(
   stage: Stage,
-  { waitMs }: FaultDelay,
+  delay: FaultDelay | null,
   journal: Journal,
   signal: AbortSignal,
 ): Stage {
+  if (delay === null) return stage;
+  const { waitMs } = delay;
   let hasWaited = false;
   const wait = async (): Promise<void> => {
     if (hasWaited) return;

@@ -1,14 +1,12 @@
-import { linkOf, nodeNamed, type Topology } from '../../machines/topology.ts';
 import { isRedundant } from '../../results/state/cluster-state.ts';
 import type { Stage } from '../../scenario.ts';
-import { NotRecoveredError, UsageError } from '../../util/errors.ts';
+import { NotRecoveredError } from '../../util/errors.ts';
 import type { PollResult } from '../../util/time/wait.ts';
 import { waitForCluster } from './cluster-waits.ts';
 import { stageActive, type ActiveParts, type StageActive } from './stage-active.ts';
-import { stageCommands, type StageCommands } from './stage-commands.ts';
 
-/** The part of the scenario's API (`Stage`) that queries and controls the cluster. */
-export type StageCluster = StageActive & StageCommands & Pick<Stage, 'faultTargets' | 'nicsOf' | 'redundant'>;
+/** The part of the scenario's API (`Stage`) that asks the model of the cluster. */
+export type StageCluster = StageActive & Pick<Stage, 'faultTargets' | 'redundant'>;
 
 interface StageClusterParts extends ActiveParts {
   /**
@@ -18,29 +16,13 @@ interface StageClusterParts extends ActiveParts {
 }
 
 export function stageCluster(parts: StageClusterParts): StageCluster {
-  const { spec, lab, waiting, log } = parts;
-  const { stack, settings } = spec;
+  const { stack, settings } = parts.spec;
   const timeouts = stack.timeouts(settings);
   return {
     ...stageActive(parts),
-    ...stageCommands(lab, timeouts, log, waiting),
     faultTargets: () => stack.faultTargets(settings),
-    nicsOf: (node, network) => nicsOf(lab.topology, node, network),
     redundant: ({ timeoutMs = timeouts.redundancyMs } = {}) => untilRedundant(parts, timeoutMs),
   };
-}
-
-function nicsOf(topology: Topology, node: string, network: string): string[] {
-  const found = nodeNamed(topology.nodes, node);
-  const names = found.nics
-    // One NIC for each bond.
-    .filter((nic) => nic.network === network && linkOf(found, nic.name)[0] === nic.name)
-    .map(({ name, guestName = name }) => guestName);
-  if (names.length === 0) {
-    const networks = [...new Set(found.nics.map((nic) => nic.network))];
-    throw new UsageError(`${node} has no NIC on ${network}`, `choose one of ${networks.join(', ')}`);
-  }
-  return names;
 }
 
 async function untilRedundant(

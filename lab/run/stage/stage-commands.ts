@@ -1,6 +1,5 @@
 import type { Lab } from '../../provider.ts';
 import type { Stage } from '../../scenario.ts';
-import type { Timeouts } from '../../stack.ts';
 import { waitFor, type PollResult } from '../../util/time/wait.ts';
 import { timeoutAsNotRecovered, type WaitContext } from './cluster-waits.ts';
 import type { StageLog } from './stage-log.ts';
@@ -12,7 +11,7 @@ export type StageCommands = Pick<Stage, 'runCommand' | 'read' | 'see'>;
 const commandTimeoutMs = 120_000;
 const pollTimeoutMs = 20_000;
 
-export async function runCommandOn(
+async function runCommandOn(
   lab: Lab,
   { node, title, command, input, timeoutMs = commandTimeoutMs, before, mayFail = false }: OperatorCommand,
   log: Pick<StageLog, 'step' | 'note'>,
@@ -28,7 +27,7 @@ export async function runCommandOn(
 
 export function stageCommands(
   lab: Lab,
-  { takeoverMs }: Timeouts,
+  seeMs: number,
   log: Pick<StageLog, 'step' | 'note'>,
   { signal, everyMs = 1000 }: WaitContext,
 ): StageCommands {
@@ -37,7 +36,7 @@ export function stageCommands(
     read: async (node, command) =>
       (await lab.machine(node).exec(command, { timeoutMs: commandTimeoutMs, signal })).stdout,
     /** Polls one or more nodes until a command's output matches `prints`, and returns that output. */
-    see: async ({ node, what, command, prints }, { timeoutMs = takeoverMs } = {}) => {
+    see: async ({ node, what, command, prints }, { timeoutMs = seeMs } = {}) => {
       const nodes = typeof node === 'string' ? [node] : node;
       const poll = async (each: string): Promise<{ each: string; text: string }> => {
         const options = { timeoutMs: pollTimeoutMs, signal, allowFailure: true };

@@ -12,7 +12,7 @@ import { inSeconds } from '../../results/figures.ts';
 /** The part of the scenario's API (`Stage`) that waits for the clients' writers. */
 export type StageWriters = Pick<
   Stage,
-  'clients' | 'baseline' | 'clientsWrite' | 'caughtUp' | 'writerReturns' | 'observe'
+  'clients' | 'baseline' | 'clientsWrite' | 'caughtUp' | 'writerReturns'
 >;
 
 /** TCP's maximum retransmission timeout, plus an NFS grace period. */
@@ -100,7 +100,5 @@ export function stageWriters(
       await log.step(`restart the writer on ${client}`, () => writer.restart());
       log.note(`the writer on ${client} runs again`, 'writer-returned', client);
     },
-
-    observe: (ms) => log.step(`observe for ${inSeconds(ms)}`, () => pause(ms, signal)),
   };
 }

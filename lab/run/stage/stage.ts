@@ -1,20 +1,18 @@
 import type { FaultResult } from '../../results/record.ts';
 import type { Stage } from '../../scenario.ts';
-import { serversOf } from '../../machines/topology.ts';
 import { NotRecoveredError, UsageError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { LabSpec } from '../cluster/spec.ts';
 import type { WaitContext } from './cluster-waits.ts';
-import { watchCluster, type ClusterWatch } from '../observe/cluster-watch.ts';
+import type { ClusterWatch } from '../observe/cluster-watch.ts';
 import { inspectedClusterOf } from '../cluster/cluster-facts.ts';
 import { inspectLab, readLogsOfServers, type HealthyInspection } from '../inspection/inspect-lab.ts';
 import { watchForOutages, type OutageInspector } from '../observe/outage-inspector.ts';
 import { stageCluster } from './stage-cluster.ts';
-import { stageFaults, type FaultParts, type StageFaults } from './stage-faults.ts';
-import { stageLog, type StageLog } from './stage-log.ts';
+import { stageActions } from './stage-actions.ts';
+import type { FaultParts, StageFaults } from './stage-faults.ts';
 import { isActive, runningServers } from '../../results/state/cluster-state.ts';
 import { stageRest, type StageRest } from './stage-rest.ts';
-import { stageUntil } from './stage-until.ts';
 import { stageWindows, type OpenedWindow } from './stage-windows.ts';
 import { stageWriters } from './stage-writers.ts';
 import { mainWorkload } from '../../stack/lookups.ts';
@@ -27,7 +25,7 @@ export interface StageResult {
   expectedActive: string;
 }
 
-export interface OpenStage
+export interface BuiltStage
   extends Pick<StageFaults, 'healAll' | 'noteEndedFaults'>, Pick<StageRest, 'finishMove'> {
   stage: Stage;
   result: StageResult;
@@ -42,20 +40,23 @@ export interface StageParts extends FaultParts {
 }
 
 /**
- * Creates the stage: the API through which a scenario injects faults, runs commands and waits for the
- * cluster.
+ * Creates the whole stage of a cluster that lab has built: the API through which a scenario injects faults, runs
+ * commands and waits for the cluster.
  */
-export function openStage(parts: StageParts): OpenStage {
-  const { spec, lab, journal, writers, applications, progress, signal } = parts;
+export function openStage(parts: StageParts): BuiltStage {
+  const { spec, lab, journal, writers, applications } = parts;
   const { stack, settings } = spec;
   const timeouts = stack.timeouts(settings);
-  const servers = serversOf(lab.topology).map(({ name }) => name);
-  const log = stageLog(journal, progress, signal);
-  const waiting = waitContextOf(parts, servers, log);
+  const { failsBack, detectionMs } = stack.manager(settings);
+  const { actions, faults, log, waiting } = stageActions(parts, {
+    seeMs: timeouts.takeoverMs,
+    untilMs: timeouts.failbackMs,
+    waits: stack.waits(settings),
+    failsBack,
+  });
   const { watch } = waiting;
+  const { healAll, noteEndedFaults } = faults;
   const inspector = outageInspectorOf(parts, watch);
-  const { until, forget } = stageUntil(journal, waiting, log, timeouts.failbackMs);
-  const { results, inject, heal, healAll, noteEndedFaults } = stageFaults(parts, watch, log);
   const writerMethods = stageWriters(
     writers,
     timeouts,
@@ -63,12 +64,12 @@ export function openStage(parts: StageParts): OpenStage {
     log,
     waiting,
   );
-  const peerOf = (node: string): string => peerAmong(servers, node, watch);
+  const peerOf = (node: string): string => peerAmong(actions.servers, node, watch);
   const { clientsWrite } = writerMethods;
   const { windows, window } = stageWindows({ lab, journal, watch, log, peerOf, clientsWrite });
   const result: StageResult = {
     windows,
-    faults: results,
+    faults: faults.results,
     expectedActive: stack.preferredActive(),
   };
   const expectActive = (node: string): void => {
@@ -80,19 +81,17 @@ export function openStage(parts: StageParts): OpenStage {
   const isWindowOpen = (): boolean => windows.at(-1)?.endMs === 0;
 
   const stage: Stage = {
+    ...actions,
     ...writerMethods,
     ...clusterMethods,
     settings,
-    topology: lab.topology,
     timeouts,
-    failsBack: stack.manager(settings).failsBack,
-    detectionMs: stack.manager(settings).detectionMs,
-    servers,
+    failsBack,
+    detectionMs,
     peerOf,
-    inject: underLoad(parts, afterForgetting(forget, inject)),
-    heal: afterForgetting(forget, heal),
+    inject: underLoad(parts, actions.inject),
     // Commands outside a window are cleanup, and need not wait for the load.
-    runCommand: underLoad(parts, afterForgetting(forget, clusterMethods.runCommand), isWindowOpen),
+    runCommand: underLoad(parts, actions.runCommand, isWindowOpen),
     writerReturns: async (client) => {
       await writerMethods.writerReturns(client);
       for (const each of applications?.writers ?? []) if (each.client === client) await each.restart();
@@ -103,30 +102,11 @@ export function openStage(parts: StageParts): OpenStage {
         if (error instanceof NotRecoveredError) await inspector.beforeRepair();
         throw error;
       }),
-    until,
     state: () => structuredClone(watch.state),
     rest,
     window,
   };
   return { stage, result, waiting, inspector, healAll, noteEndedFaults, finishMove };
-}
-
-/** Starts to follow the state of the cluster, on which the waits of a scenario depend. */
-function waitContextOf(
-  { spec: { stack, settings }, journal, progress, signal }: StageParts,
-  servers: string[],
-  log: StageLog,
-): WaitContext {
-  const watch = watchCluster(journal, servers, stack.waits(settings), stack.manager(settings).failsBack);
-  journal.listen(({ kind, text }) => {
-    if (kind === 'repeats') progress.note(`the cluster repeats itself: ${text}`);
-  });
-  return {
-    watch,
-    signal,
-    showProgress: progress.note.bind(progress),
-    isOnlyRunningStep: () => log.running() <= 1,
-  };
 }
 
 function outageInspectorOf(
@@ -151,14 +131,6 @@ function peerAmong(servers: readonly string[], node: string, watch: ClusterWatch
   const peer = [...runningServers(watch.state, isActive), ...servers].find((each) => each !== node);
   if (peer === undefined) throw new UsageError(`${node} has no peer`);
   return peer;
-}
-
-/** Wraps an action, so that the next `stage.until` ignores the events from before that action. */
-function afterForgetting<A extends unknown[], R>(forget: () => void, act: (...args: A) => R): typeof act {
-  return (...args) => {
-    forget();
-    return act(...args);
-  };
 }
 
 /** Wraps an action, so that it waits until the background load, if there is one, is in mid-write. */

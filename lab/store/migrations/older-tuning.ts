@@ -43,9 +43,11 @@ function withPlan({
 /** Reads a tuning.json of any version. */
 export const StoredTuning: z.ZodType<Tuning> = z.union([
   Tuning,
+  // Schema 3 has added the harms of failed checks.
+  Tuning.extend({ schema: z.literal(2) }).transform((tuning): Tuning => ({ ...tuning, schema: 3 })),
   FirstTuning.transform(({ instructions, ...tuning }): Tuning => ({
     ...tuning,
-    schema: 2,
+    schema: 3,
     instructions: instructions && withPlan(instructions),
     rehearsal: null,
     startCostSeconds: null,

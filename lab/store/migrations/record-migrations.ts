@@ -6,6 +6,7 @@ import { withNewerDetails } from './older-details.ts';
 import { withDirections, withEffectsOfNames } from './older-effects.ts';
 import { withGuessedFacts } from './older-facts.ts';
 import { withGapsStated } from './older-gaps.ts';
+import { withKindAndHarms } from './older-kinds.ts';
 import { OlderRecord } from './older-record.ts';
 
 /*
@@ -36,6 +37,7 @@ import { OlderRecord } from './older-record.ts';
  *     schema in `table`
  * 20: these fields are always there: `clients[].workload`, `notKnown`, `twin.timers`, `twin.statements` and
  *     `twin.definitions`
+ * 21: `kind`, `isTrial`, `checks[].harm`
  */
 
 const Versioned = z.looseObject({ schema: z.int().min(1).lt(recordSchema) });
@@ -70,6 +72,8 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
       return isNfs ? { unseenLoss: hiddenByCache } : {};
     }),
   13: anyObject.transform(() => ({ cluster: noClusterFacts })),
+  // `withKindAndHarms` corrects it.
+  21: anyObject.transform(() => ({ kind: 'built' })),
 };
 
 /**
@@ -86,6 +90,7 @@ function withNewerFields(json: unknown): unknown {
 
 /** What is derived once a record has today's fields. Each step uses the results of those before it. */
 const derivations: readonly { since: number; derive: (record: OlderRecord) => OlderRecord }[] = [
+  { since: 21, derive: withKindAndHarms },
   { since: 10, derive: withNewerDetails },
   { since: 16, derive: withEffectsOfNames },
   { since: 18, derive: withDirections },

@@ -43,7 +43,7 @@ export function partsOf(window: Window, record: RunRecord): ExplainedPart[] {
     const event = eventOf(part, part === parts.at(-1), window.worst ?? 'the client', endEvent);
     const words = explainPart(part, event.replace('{replication}', replication));
     // Of a real cluster, lab may have seen too little to know that the service stayed.
-    if (expectsNoTakeover(window) && record.measurement === undefined)
+    if (expectsNoTakeover(window) && record.kind === 'built')
       return { ...words, sentence: `The service did not have to move${causeOf(window, record)}.` };
     if (part.name !== 'reconnect') return words;
     // TCP waits for at least 200 ms, so a shorter phase is no sign of a retry timer.

@@ -31,8 +31,8 @@ export function faultSection({ faults }: RunRecord): Content {
   return section('Faults', content, { id: 'faults' });
 }
 
-export function finalSection({ final, twin, measurement }: RunRecord): Content {
-  if (measurement !== undefined) return [];
+export function finalSection({ final, twin, kind }: RunRecord): Content {
+  if (kind !== 'built') return [];
   const content = final === null ? note('The final state was not read.') : finalState(final, twin);
   return section('Final state', content, { id: 'final' });
 }

@@ -15,7 +15,6 @@ import {
   verdictSentence,
   summarySentences,
 } from '../verdict.ts';
-import { isOfProject } from '../../../lab/results/measurement.ts';
 import { remedySection } from './advice.ts';
 
 /**
@@ -79,11 +78,9 @@ export function pageHead(record: RunRecord): Content {
     styled('message', [strong(name), ` ${message}`]),
   ]);
   const accelerator = record.accelerator === 'virtual' ? 'in virtual time' : `with ${record.accelerator}`;
-  const kind = isOfProject(record) ? 'a Vagrant project' : `${record.edition} edition`;
+  const kind = record.kind === 'project' ? 'a Vagrant project' : `${record.edition} edition`;
   const setup =
-    measurement === undefined || isOfProject(record)
-      ? [record.title, kind, `${record.provider} ${accelerator}`]
-      : ['a real cluster'];
+    record.kind === 'real' ? ['a real cluster'] : [record.title, kind, `${record.provider} ${accelerator}`];
   return runHead(record, broken === null ? lockWaitSentence(record) : '', [
     list(checks, { look: 'against' }),
     circumstances([...setup, wallTime(startedAt), `ran ${shortSeconds(durationMs / 1000)}`]),

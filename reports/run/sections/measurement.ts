@@ -14,7 +14,6 @@ import { code } from '../../document/text.ts';
 import { moment, wallTime } from '../../shared/figures.ts';
 import { measurementCaveats } from '../measurement.ts';
 import { attainedInWords, objectiveInWords } from '../objectives.ts';
-import { isOfProject } from '../../../lab/results/measurement.ts';
 
 const endInWords: Readonly<Record<EndReason, string>> = {
   enter: 'by the operator, with Enter',
@@ -42,7 +41,9 @@ export function measurementSection(record: RunRecord): Content {
     ['Date', wallTime(startedAt)],
     [
       'Fault',
-      isOfProject(record) ? record.windows.map(({ title }) => title).join('; then ') : faultInWords(command),
+      record.kind === 'project'
+        ? record.windows.map(({ title }) => title).join('; then ')
+        : faultInWords(command),
     ],
     ['Recovery time', attainedInWords(time)],
     ['Recovery time objective (RTO)', objectiveInWords(time)],
@@ -50,7 +51,7 @@ export function measurementSection(record: RunRecord): Content {
     ['Recovery point objective (RPO)', hasData ? objectiveInWords(point) : null],
     ['Servers', servers.map(({ destination }) => destination).join(', ') || 'none were followed'],
     ...databasesOf(record).flatMap(databaseFacts),
-    ['Ended', isOfProject(record) ? null : ended],
+    ['Ended', record.kind === 'project' ? null : ended],
   ];
   const givenFacts = facts.filter(([, value]) => value !== null);
   const content = [table('The measurement', ['What', 'Value'], givenFacts), targetTable(measurement)];

@@ -66,7 +66,7 @@ function noteOf({ governedBy, includes }: PhasePart): string {
 
 /** The stalls that differ from their predictions, unless a story explains the run. */
 export function surpriseSection(record: RunRecord): Content {
-  if (record.measurement !== undefined || mainStory(record) !== undefined) return [];
+  if (record.kind !== 'built' || mainStory(record) !== undefined) return [];
   const sentences = record.windows
     .filter(isSurprising)
     .map(

@@ -26,7 +26,7 @@ const needed: Readonly<Record<string, (place: FaultSite) => Record<string, strin
   delay: () => ({ ms: '50' }),
   loss: () => ({ percent: '5' }),
   rate: () => ({ kbit: '64' }),
-  'kill-daemon': ({ targets }) => ({ daemon: targets.daemons[0]?.process ?? '' }),
+  'kill-daemon': ({ targets }) => ({ daemon: targets?.daemons[0]?.process ?? '' }),
   'clock-jump': () => ({ seconds: '-60' }),
 };
 

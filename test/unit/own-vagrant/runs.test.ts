@@ -52,7 +52,7 @@ describe('runs on a Vagrant project', () => {
   });
 
   it('say that they have not seen all files of a volume that may spread them', () => {
-    const seen = { unfollowed: [], hasAskedHealth: true, hasSkippedLock: false };
+    const seen = { unfollowed: [], hasAskedHealth: true, hasSkippedLock: false, expectsNoTakeover: false };
     const gapsOn = (type: string) =>
       notCheckedOnProject({ file: 'Vagrantfile', targets: [] }, { ...seen, mountTypes: [type] });
     expect([gapsOn('fuse.glusterfs').length, gapsOn('nfs4').length]).to.eql([1, 0]);

@@ -104,6 +104,7 @@ const known: Record<
   'schema-17-lost-lock': { schema: 17, verdict: 'fail', judgedNow: 'fail', stalls: [26.857, 0.016], loss: 0 },
   'schema-18-cold-client': { schema: 18, verdict: 'fail', judgedNow: 'fail', stalls: [4.516], loss: null },
   'schema-19-hard-halt': { schema: 19, verdict: 'pass', judgedNow: 'pass', stalls: [13.407, 3.182], loss: 0 },
+  'schema-20-hard-halt': { schema: 20, verdict: 'pass', judgedNow: 'pass', stalls: [15.151, 0.003], loss: 0 },
 };
 
 describe('records of older releases', () => {

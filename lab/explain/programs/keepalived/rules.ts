@@ -100,7 +100,7 @@ export function masterDoesNotServe(stall: Stall): Claim[] {
 /** A real service is only known to need a disk if it has DRBD. Its file system may be on LVM. */
 function lacksMount(node: string, masterMs: number, stall: Stall): boolean {
   const dueMs = masterMs + longWaitMs;
-  if (stall.measurement === undefined)
+  if (stall.kind === 'built')
     return stall.twin?.noDisk !== true && serverAt(stall, node, dueMs)?.mounted === false;
   return hasReplicaEvents(stall) && nextMs(stall, masterMs, { kind: 'mounted', node }) > dueMs;
 }

@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { withHarm } from '../../../../lab/store/migrations/older-kinds.ts';
 import { judge } from '../../../../lab/check.ts';
 import { fenceDevice } from '../../../../lab/faults/fence-device.ts';
 import { stallWhenOwed } from '../../../../lab/checks/stall-when-owed.ts';
@@ -59,7 +60,7 @@ function recordOf(
       budget: { seconds: limit, terms },
     })),
   };
-  const others = failed.map((name) => ({ name, verdict: 'fail', message: name }) as const);
+  const others = failed.map((name) => withHarm({ name, verdict: 'fail', message: name }));
   return { ...record, checks: [...judge(record, [stepsTaken, servedWhenOwed, stallWhenOwed]), ...others] };
 }
 

@@ -1,11 +1,12 @@
 import { outcomeOf } from '../../../../lab/campaigns/tune/outcome.ts';
+import { withHarm } from '../../../../lab/store/migrations/older-kinds.ts';
 import type { RunRequest, Runs } from '../../../../lab/campaigns/tune/runs.ts';
 import type { Change, Subject } from '../../../../lab/campaigns/tune/subject.ts';
 import { estimateTimeLeft } from '../../../../lab/campaigns/tune/time-left.ts';
 import { tune } from '../../../../lab/campaigns/tune/tune.ts';
 import { scenarioNamed } from '../../../../lab/cli/registry/scenarios.ts';
 import type { Tools } from '../../../../lab/own-cluster/tools/sandbox.ts';
-import type { CheckResult, RunRecord } from '../../../../lab/results/record.ts';
+import type { RunRecord } from '../../../../lab/results/record.ts';
 import type { Flaw, Goal, Tuning } from '../../../../lab/results/tuning.ts';
 import type { LabSpec } from '../../../../lab/run/cluster/spec.ts';
 import type { Settings } from '../../../../lab/stack.ts';
@@ -71,7 +72,7 @@ const rehearsed: RehearsedPlan = {
 };
 
 export function failing(record: RunRecord, name: string, message = 'it went wrong'): RunRecord {
-  const check: CheckResult = { name, verdict: 'fail', message };
+  const check = withHarm({ name, verdict: 'fail', message });
   return {
     ...record,
     verdict: 'fail',

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
-import { labRequest } from '../../../../lab/cli/labs/request.ts';
+import { labOrProjectRequest } from '../../../../lab/cli/labs/request.ts';
 import type { CliContext } from '../../../../lab/cli/program.ts';
 import { inFolder, runLab } from '../run-lab.ts';
 import { failureOf } from '../../../fakes/failure.ts';
@@ -24,8 +24,8 @@ function withFiles<T>(files: Record<string, string>, work: (top: string) => Prom
 function requestFrom(folder: string, files: Record<string, string> = {}) {
   return withFiles(files, async (top) => {
     const context = { cwd: join(top, folder), env: {}, signal: new AbortController().signal } as CliContext;
-    const asked = { stack: join(top, 'shop', 'Vagrantfile'), takesProject: true };
-    const { spec } = await labRequest(context, { colour: false }, asked);
+    const asked = { stack: join(top, 'shop', 'Vagrantfile') };
+    const { spec } = await labOrProjectRequest(context, { colour: false }, asked);
     return {
       targets: spec.stack.project?.targets,
       allow: spec.stack.project?.allow,

@@ -16,7 +16,7 @@ const coldClient = parseRecord(keptRecord('schema-18-cold-client'), 'cold client
 
 function judged(measurement: Measurement, rtoSeconds = 30): RunRecord {
   const windows = coldClient.windows.map((window) => ({ ...window, budget: maxStallBudget(rtoSeconds) }));
-  return judgedAgain({ ...coldClient, windows, measurement });
+  return judgedAgain({ ...coldClient, kind: 'real', windows, measurement });
 }
 
 describe('the verdict of a drill', () => {

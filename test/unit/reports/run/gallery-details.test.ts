@@ -107,7 +107,9 @@ describe('the report of a real failure', () => {
 
   it('gives a hunt the cause of the outage that lasted until the repair', () => {
     const record = galleryRun('second-stall');
-    const checks = [{ name: 'served-when-owed', verdict: 'fail' as const, message: 'blocked' }];
+    const checks = [
+      { name: 'served-when-owed', verdict: 'fail', harm: 'no-service', message: 'blocked' } as const,
+    ];
     const windows = record.windows.slice(0, 1).map((each) => ({ ...each, endMs: 270_000 }));
     expect(outcomeOf({ ...record, windows, checks }, []).harm?.message).to.match(
       /^blocked, because the cluster neither restarts nor moves/,

@@ -6,7 +6,7 @@ import { readPage } from './page.ts';
 
 const hostile = `</script><img src=x onerror="alert('x')">&\`\u2028`;
 /** Fields whose values are a closed set: the schema lets nothing else in. */
-const closed = new Set(['verdict', 'edition', 'source', 'of', 'outcome', 'manager', 'cause']);
+const closed = new Set(['verdict', 'edition', 'source', 'of', 'outcome', 'manager', 'cause', 'harm']);
 
 /** The value with hostile text put before every string and every key of a free table. */
 function poisoned(value: unknown, field: string): unknown {
@@ -25,14 +25,15 @@ function poisoned(value: unknown, field: string): unknown {
 
 describe('a record full of markup', () => {
   const source = { ...recordWithErrors(), broken: 'first\nsecond' };
-  const record = RunRecord.parse(poisoned(source, ''));
+  const record = RunRecord.parse({ ...(poisoned(source, '') as object), kind: source.kind });
   const html = renderHtml(record);
 
   it('is poisoned in every free string', () => {
     const texts = JSON.stringify(record).split(JSON.stringify(hostile).slice(1, -1)).length - 1;
     expect(texts).to.be.above(200);
     for (const [field, value] of Object.entries(record))
-      if (typeof value === 'string' && !closed.has(field)) expect(value, field).to.contain(hostile);
+      if (typeof value === 'string' && !closed.has(field) && field !== 'kind')
+        expect(value, field).to.contain(hostile);
   });
 
   it('comes out as text only', () => {

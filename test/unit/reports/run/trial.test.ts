@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { judgedAgain } from '../../../../lab/cli/results/records.ts';
-import { isTrial } from '../../../../lab/results/is-trial.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { recordOf } from '../../../../lab/store/read-record.ts';
 import { verdictSentence } from '../../../../reports/run/verdict.ts';
@@ -27,16 +26,17 @@ describe('the report of a trial', () => {
   });
 
   it('still fails a whole run that ends like that', () => {
-    const record = judgedAgain({ ...trial, files: ['nodes/nfs1/console.log'] });
+    const record = judgedAgain({ ...trial, isTrial: undefined });
     expect(failedChecks(record)).to.include('faults-proven');
     expect(verdictSentence(record)).not.to.include('trial');
   });
 
-  it('takes no broken run, and no whole run, for a trial', () => {
-    expect(isTrial({ ...trial, broken: 'nfs2 ended unexpectedly' })).to.equal(false);
+  it('takes no older run that broke, and no whole one, for a trial', () => {
+    const broken = { ...(JSON.parse(text) as object), broken: 'nfs2 ended unexpectedly' };
+    expect(recordOf(broken, 'trial').isTrial).to.equal(undefined);
     expect(
-      ['busy-mount', 'no-disk', 'older-pacemaker', 'dbus-stops-first'].filter((name) =>
-        isTrial(galleryRun(name)),
+      ['busy-mount', 'no-disk', 'older-pacemaker', 'dbus-stops-first'].filter(
+        (name) => galleryRun(name).isTrial,
       ),
     ).to.deep.equal([]);
   });

@@ -31,7 +31,7 @@ function operations(fails: Pattern, hangs = never, seconds = 100): Sample[] {
 function recordOf(samples: Sample[]): RunRecord {
   const writer = { client: 'web1', intervalMs: 100, samples, ledger: [], path: '' };
   const windows = windowsOf([writer], measuredPeriod([writer], 2000, 100_000), [], 5);
-  const clients = [{ ...clientResult(writer, null, windows), workload: 'unknown' }];
+  const clients = [clientResult({ ...writer, workload: 'unknown' }, null, windows)];
   return exampleRecord({ measurement: exampleMeasurement(), clients, windows, events: [], faults: [] });
 }
 

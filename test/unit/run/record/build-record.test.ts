@@ -5,12 +5,9 @@ import { noNfsLock } from '../../../../lab/run/writers/nfs-lock.ts';
 import { crcOf, formatRecord, payloadOf } from '../../../../lab/run/writers/written-records.ts';
 import type { WriterData } from '../../../../lab/probe.ts';
 import { parseRecord } from '../../../fixtures/kept-records.ts';
-import {
-  emptyRecord,
-  recordOfFacts,
-  withExpectations,
-  type RunMaterial,
-} from '../../../../lab/run/record/build-record.ts';
+import { buildRecord } from '../../../../lab/run/record/build-record.ts';
+import { emptyRecord } from '../../../../lab/run/record/identity.ts';
+import { observedOnBuilt, type RunMaterial } from '../../../../lab/run/record/observed-on-built.ts';
 import { withPhases } from '../../../../lab/explain/phases.ts';
 import { startJournal } from '../../../../lab/run/observe/journal.ts';
 import type { Scenario, WindowRequest } from '../../../../lab/scenario.ts';
@@ -102,7 +99,7 @@ function material(changes: Partial<RunMaterial> = {}): { material: RunMaterial; 
       readBacks: null,
       final: null,
       versions: {},
-      broken: null,
+      isTrial: false,
       blow: null,
       load: null,
       locks: null,
@@ -131,13 +128,18 @@ function material(changes: Partial<RunMaterial> = {}): { material: RunMaterial; 
         faults: [fault],
         expectedActive: 'nfs01',
       },
-      files: [],
+      pcaps: [],
       ...changes,
     },
   };
 }
 
-const explained = (made: RunMaterial) => withPhases(withExpectations(recordOfFacts(made), made));
+const recordOfFacts = (made: RunMaterial) => buildRecord(observedOnBuilt(made), made.journal, null);
+
+function explained(made: RunMaterial) {
+  const facts = recordOfFacts(made);
+  return withPhases(observedOnBuilt(made).withExpectations?.(facts) ?? facts);
+}
 
 describe('the record of a run', () => {
   const cleanups: (() => void)[] = [];

@@ -1,20 +1,17 @@
 import { expect } from 'chai';
-import { CommandError, NotRecoveredError, UsageError } from '../../../../lab/util/errors.ts';
+import { NotRecoveredError } from '../../../../lab/util/errors.ts';
 import { stageCluster, type StageCluster } from '../../../../lab/run/stage/stage-cluster.ts';
 import type { Stack } from '../../../../lab/stack.ts';
 import { failureOf } from '../../../fakes/failure.ts';
-import { fakeLab, type FakeShell } from '../../../fakes/lab.ts';
+import { fakeLab } from '../../../fakes/lab.ts';
 import { fakeSpec, fakeStack } from '../../../fakes/stack.ts';
 import { fakeTargets } from '../../../fakes/stage.ts';
 import { blindWaiting } from '../../../fakes/waiting.ts';
 
 const cleanups: (() => void)[] = [];
 
-function rig(
-  stack: Partial<Stack> = {},
-  shell: FakeShell = () => ({}),
-): { cluster: StageCluster; notes: string[]; expected: string[] } {
-  const { lab } = fakeLab(shell);
+function rig(stack: Partial<Stack> = {}): { cluster: StageCluster; notes: string[]; expected: string[] } {
+  const { lab } = fakeLab();
   const { spec, remove } = fakeSpec(lab, fakeStack(stack));
   cleanups.push(remove);
   const notes: string[] = [];
@@ -49,13 +46,6 @@ describe('the cluster on the stage', () => {
 
   it('names what faults can act on', () => {
     expect(rig({ faultTargets: () => fakeTargets }).cluster.faultTargets()).to.equal(fakeTargets);
-  });
-
-  it('knows the NICs of a node on a network', () => {
-    const { cluster } = rig();
-    expect(cluster.nicsOf('nfs01', 'lan')).to.deep.equal(['eth1']);
-    expect(() => cluster.nicsOf('nfs01', 'cross')).to.throw(UsageError, 'nfs01 has no NIC on cross');
-    expect(() => cluster.nicsOf('nfs03', 'lan')).to.throw(UsageError, 'there is no node "nfs03"');
   });
 
   it('is settled when a single server stays active, and expects the service there', async () => {
@@ -96,26 +86,5 @@ describe('the cluster on the stage', () => {
     const stuck = { ok: false, stuck: true, found: '' };
     const redundant = inTurn(stuck, { ...stuck, stuck: false }, stuck, { ...stuck, ok: true });
     await rig({ redundant }).cluster.redundant({ timeoutMs: 30_000 });
-  });
-
-  it('runs commands of an operator, and records those that succeed', async () => {
-    const { cluster, notes } = rig({}, (_node, command) => ({ status: command === 'fail' ? 1 : 0 }));
-    await cluster.runCommand({ node: 'nfs01', title: 'nfs01 goes standby', command: 'hb_standby' });
-    const refused = cluster.runCommand({ node: 'nfs01', title: 'x', command: 'fail' });
-    expect(await failureOf(refused)).to.be.instanceOf(CommandError);
-    expect(notes).to.deep.equal(['order nfs01: nfs01 goes standby: hb_standby']);
-  });
-
-  it('waits for the output of a command on any of several nodes, and records it', async () => {
-    const look = { node: ['nfs02', 'nfs01'], what: 'a lone replica', command: 'cat', prints: /StandAlone/ };
-    let calls = 0;
-    const { cluster, notes } = rig({}, (node) => ({
-      stdout: node === 'nfs01' && (calls += 1) > 1 ? 'cs:StandAlone' : 'cs:WFConnection',
-    }));
-    expect(await cluster.see(look, { timeoutMs: 5000 })).to.equal('cs:StandAlone');
-    expect(notes).to.deep.equal(['seen nfs01: a lone replica: cs:StandAlone']);
-    const error = await failureOf(cluster.see({ ...look, node: 'nfs02' }, { timeoutMs: 20 }));
-    expect(error).to.be.instanceOf(NotRecoveredError);
-    expect(error.message).to.include('last seen: nfs02: cs:WFConnection');
   });
 });

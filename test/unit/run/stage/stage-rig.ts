@@ -1,7 +1,7 @@
 import type { Fault } from '../../../../lab/fault.ts';
 import type { RunningWriter } from '../../../../lab/probe.ts';
 import { startJournal, type Journal } from '../../../../lab/run/observe/journal.ts';
-import { openStage, type OpenStage } from '../../../../lab/run/stage/stage.ts';
+import { openStage, type BuiltStage } from '../../../../lab/run/stage/stage.ts';
 import type { Lab } from '../../../../lab/provider.ts';
 import type { Stack } from '../../../../lab/stack.ts';
 import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
@@ -9,7 +9,7 @@ import { fakeLab } from '../../../fakes/lab.ts';
 import { fakeSpec, fakeStack, fakeWriters, heardProgress } from '../../../fakes/stack.ts';
 import { mainWorkload } from '../../../../lab/stack/lookups.ts';
 
-export interface Rig extends OpenStage {
+export interface Rig extends BuiltStage {
   controller: AbortController;
   journal: Journal;
   watched: string[];

@@ -5,7 +5,7 @@ import {
   NotRecoveredError,
   InfrastructureError,
 } from '../../../../lab/util/errors.ts';
-import type { OpenStage } from '../../../../lab/run/stage/stage.ts';
+import type { BuiltStage } from '../../../../lab/run/stage/stage.ts';
 import type { Stack } from '../../../../lab/stack.ts';
 import { pause } from '../../../../lab/util/time/wait.ts';
 import { healthy } from '../../../fakes/cluster-events.ts';
@@ -59,7 +59,7 @@ describe('the stage', () => {
   const waits: [
     string,
     Partial<Stack>,
-    (stage: OpenStage['stage'], timeoutMs: number) => Promise<void>,
+    (stage: BuiltStage['stage'], timeoutMs: number) => Promise<void>,
     string,
   ][] = [
     [

@@ -25,7 +25,7 @@ describe('what a record before version 20 did not observe', () => {
 
   it('leaves a record of version 19 as it was', () => {
     const stored = JSON.parse(keptRecord('schema-19-hard-halt')) as object;
-    expect(kept('schema-19-hard-halt')).to.deep.equal({ ...stored, schema: recordSchema });
+    expect(kept('schema-19-hard-halt')).to.deep.equal({ ...stored, schema: recordSchema, kind: 'built' });
   });
 });
 
