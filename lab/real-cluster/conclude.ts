@@ -12,7 +12,6 @@ import type { Client, WritingClient } from './clients/client.ts';
 import { joinReadBacks, readBack } from './clients/read-back.ts';
 import { readTables } from './clients/read-tables.ts';
 import { intervalMsOf, type WorkingClient } from './clients/workloads.ts';
-import { isDataTarget } from './kinds/target.ts';
 import type { ClientStatus, MeasureRequest } from './request.ts';
 import type { ServerWatch } from './servers/watch-servers.ts';
 import { lastInterruptedMs, statusOf } from './watch-clients.ts';
@@ -98,7 +97,7 @@ export async function conclude(
       );
     const readAll = () =>
       Promise.all([readBack(readers, isBlocked, skip), ...readTables(clients, data, isBlocked, skip)]);
-    const hasData = clients.some(({ target }) => isDataTarget(target));
+    const hasData = clients.some(({ target }) => target.writesData);
     const readBacks = joinReadBacks(
       hasData ? await progress.step('read back every acknowledged write', readAll) : [],
     );

@@ -1,24 +1,19 @@
+import { ownClientWorkload } from '../results/clients/own-client.ts';
 import { UsageError } from '../util/errors.ts';
 import { idOf } from '../util/files/private-commands.ts';
 import { withId } from '../util/text/hidden-id.ts';
 import { shownUrl, splitAtParameters } from '../util/text/shown-url.ts';
-import { parseAddress } from './kinds/address.ts';
 import { parseFolder, targetForms } from './kinds/folder.ts';
-import { ensureLibpqParameters, ensureNoConnectionString, ensureNoPassword } from './kinds/login-strings.ts';
-import { parseMysql } from './kinds/mysql.ts';
-import { parsePostgres } from './kinds/postgres.ts';
+import { ensureNoConnectionString, ensureNoPassword } from './kinds/login-strings.ts';
 import type { Place, Target } from './kinds/target.ts';
-import { badUrl, partsOf, quotedStart, type UrlParts } from './kinds/url.ts';
+import { kindOfScheme, urlKinds } from './kinds/url-kinds.ts';
+import { badUrl, partsOf, quotedStart } from './kinds/url.ts';
 
-const parsers = new Map<string, (parts: UrlParts) => Place>([
-  ['tcp', (parts) => parseAddress('tcp', parts)],
-  ['http', (parts) => parseAddress('http', parts)],
-  ['https', (parts) => parseAddress('https', parts)],
-  ['postgres', parsePostgres],
-  ['postgresql', parsePostgres],
-  ['mysql', parseMysql],
-  ['mariadb', parseMysql],
-]);
+const ownClient: Place = {
+  writesData: false,
+  reach: { isOwnClient: true },
+  prepare: () => Promise.resolve({ workload: ownClientWorkload, endpoints: [] }),
+};
 
 export interface Server {
   name: string;
@@ -56,7 +51,7 @@ export function parseMachines(
   const targets = targetTexts.map((text): Target => {
     const { destination, place } = splitTarget(text, here.platform);
     const client = { client: uniqueName(destination), destination };
-    if (place === '') return { ...client, kind: 'own-client', text: `your client on ${destination ?? ''}` };
+    if (place === '') return { ...client, ...ownClient, text: `your client on ${destination ?? ''}` };
     if (!place.includes('://')) return { ...client, ...parseFolder(place, destination, here.cwd), text };
     const url = parseUrl(place);
     return { ...client, ...url.place, text: text.slice(0, -place.length) + url.shown };
@@ -64,7 +59,7 @@ export function parseMachines(
   if (targets.length === 0) {
     ensureLinux('your client', here.platform, 'web1:');
     const client = uniqueName(undefined);
-    targets.push({ kind: 'own-client', text: 'your client', client, destination: undefined });
+    targets.push({ ...ownClient, text: 'your client', client, destination: undefined });
   }
   return { targets, servers };
 }
@@ -72,17 +67,16 @@ export function parseMachines(
 /** Returns the place of a URL, and the URL as reports show it. */
 function parseUrl(url: string): { place: Place; shown: string } {
   const parts = partsOf(url);
-  const parse = parsers.get(parts?.scheme ?? '');
-  if (parts === undefined || parse === undefined)
-    throw badUrl(
-      url,
-      'write a tcp, http, https, postgres or mysql URL without spaces and #; for anything else, use --client',
+  const kind = kindOfScheme(parts?.scheme ?? '');
+  if (parts === undefined || kind === undefined) {
+    const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
+      urlKinds.flatMap(({ schemes }) => schemes),
     );
-  const place = parse(parts);
-  if (parse === parsePostgres) ensureLibpqParameters(parts);
+    throw badUrl(url, `write a ${names} URL without spaces and #; for anything else, use --client`);
+  }
   const shown = shownUrl(url);
   return {
-    place: place.kind === 'database' ? { ...place, url: shown } : place,
+    place: kind.parse(parts),
     shown: shown === url ? url : withId(shown, idOf(splitAtParameters(url)[1])),
   };
 }

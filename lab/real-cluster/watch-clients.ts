@@ -1,4 +1,4 @@
-import { operationOf } from '../results/clients/operations.ts';
+import { operationOf } from '../results/clients/workloads.ts';
 import { isOwnClient, ownClientWorkload } from '../results/clients/own-client.ts';
 import { flappingMs, unendedTrouble } from '../results/clients/recovery.ts';
 import type { Period } from '../results/events/timeline.ts';

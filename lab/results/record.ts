@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { Application } from './clients/applications.ts';
 import { ClusterFacts, phaseTimerFields } from './cluster/cluster-facts.ts';
 import { Inspections } from './cluster/inspection.ts';
-import { ownClientWorkload } from './clients/own-client.ts';
+import { traitsOfWorkload } from './clients/workloads.ts';
 import { FailingStretch, Samples } from './clients/stall.ts';
 import { TimelineEvent } from './events/timeline.ts';
 import { Proviso, TwinFacts } from './cluster/twin-facts.ts';
@@ -423,7 +423,7 @@ export const hasLoss = (clients: readonly Losses[]): boolean => clients.some(los
 export const writesData = (
   { workload }: Pick<ClientResult, 'workload'>,
   { twin }: Pick<RunRecord, 'twin'>,
-): boolean => (twin === undefined ? workload !== 'connect' && workload !== ownClientWorkload : twin.writes);
+): boolean => (twin === undefined ? traitsOfWorkload(workload).writesData : twin.writes);
 
 /** Returns true if no client of a run writes data. */
 export function onlyConnects(record: Pick<RunRecord, 'twin' | 'clients'>): boolean {

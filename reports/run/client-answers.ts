@@ -1,4 +1,4 @@
-import { operationOf } from '../../lab/results/clients/operations.ts';
+import { operationOf } from '../../lab/results/clients/workloads.ts';
 import { isOwnClient } from '../../lab/results/clients/own-client.ts';
 import { isInside, onAndOffPeriods, operationsOf } from '../../lab/results/clients/recovery.ts';
 import type { RunRecord } from '../../lab/results/record.ts';

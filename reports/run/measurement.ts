@@ -1,5 +1,5 @@
 import { outagesOf } from '../../lab/explain/outages.ts';
-import { operationOf } from '../../lab/results/clients/operations.ts';
+import { operationOf } from '../../lab/results/clients/workloads.ts';
 import { confirmedTakeovers, databasesOf } from '../../lab/results/clients/who-answered.ts';
 import { highest, shortSeconds } from '../../lab/results/figures.ts';
 import type { Measurement, SeenTakeover } from '../../lab/results/measurement.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { writeIntervalSetting } from '../../../provisioners/parts/cluster/cluster-settings.ts';
 import { findProgram } from '../../machines/host/programs.ts';
-import { isDataTarget, type Target } from '../../real-cluster/kinds/target.ts';
+import type { Target } from '../../real-cluster/kinds/target.ts';
 import type { MeasureRequest } from '../../real-cluster/request.ts';
 import { parseMachines } from '../../real-cluster/targets.ts';
 import { longestMeasurementMs } from '../../real-cluster/when-to-end.ts';
@@ -48,7 +48,7 @@ export function measureRequest(
       "name it before '--', e.g. 'lab measure web1:/mnt/share -- <command>'",
     );
   const machines = parseMachines(targetTexts, options.server ?? [], { cwd, platform: process.platform });
-  const bare = machines.targets.find(({ kind }) => kind === 'own-client');
+  const bare = machines.targets.find(({ reach }) => 'isOwnClient' in reach);
   if (bare !== undefined && !hasOwnClient)
     throw new UsageError(
       `${inQuotes(`${bare.destination ?? ''}:`)} names a client, but nothing to measure`,
@@ -96,7 +96,7 @@ function rtoOf({ rto, maxStall }: MeasureOptions): number | undefined {
 
 function rpoOf(text: string | undefined, targets: readonly Target[]): number | undefined {
   if (text === undefined) return undefined;
-  if (targets.some(isDataTarget)) return durationSeconds(text, '--rpo', { least: 0 });
+  if (targets.some(({ writesData }) => writesData)) return durationSeconds(text, '--rpo', { least: 0 });
   throw new UsageError(
     '--rpo needs a target that writes data',
     'add a folder, or a postgres:// or mysql:// URL; lab cannot count what other clients lose',
@@ -153,11 +153,9 @@ function givenSettings({ set = [], client }: MeasureOptions): Record<string, str
 }
 
 function defaultsFor(targets: readonly Target[]): Record<string, string> {
-  const hasTls = targets.some((target) => target.kind === 'address' && target.protocol === 'https');
-  const isOnlyOwnClient = targets.every(({ kind }) => kind === 'own-client');
+  const isOnlyOwnClient = targets.every(({ reach }) => 'isOwnClient' in reach);
   return {
-    // A request starts curl, and needs several round trips.
-    ...(hasTls && { 'probe.intervalMs': '250' }),
+    ...Object.fromEntries(targets.flatMap(({ defaults = {} }) => Object.entries(defaults))),
     // Its failed calls are the outage that is measured.
     ...(isOnlyOwnClient && { 'client.mayFail': 'on' }),
   };

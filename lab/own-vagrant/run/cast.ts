@@ -2,7 +2,7 @@
 import { hostClock } from '../../util/time/lab-clock.ts';
 import type { Client } from '../../real-cluster/clients/client.ts';
 import { visitClient, type Visit } from '../../real-cluster/clients/visit.ts';
-import { isDataTarget, type Target } from '../../real-cluster/kinds/target.ts';
+import type { Target } from '../../real-cluster/kinds/target.ts';
 import type { MeasureRequest } from '../../real-cluster/request.ts';
 import type { Measurement } from '../../results/measurement.ts';
 import { awaitAll } from '../../util/concurrent.ts';
@@ -152,7 +152,7 @@ async function cutOffWriterOf(
   ensureInside: (target: Target) => Promise<unknown>,
 ): Promise<CutOffWriter> {
   const what = `whether ${server} accepts writes while it is cut off`;
-  const [first, ...others] = clients.filter(({ target }) => isDataTarget(target));
+  const [first, ...others] = clients.filter(({ target }) => target.writesData);
   if (first === undefined) return { notChecked: { what, why: 'no target is a folder or a database' } };
   const second = others.findLast(({ target }) => {
     const machine = machineOfTarget(target);

@@ -5,11 +5,10 @@ import { networkInterfaces } from 'node:os';
 import { nodeNamed } from '../../machines/topology.ts';
 import type { Lab } from '../../provider.ts';
 import { isOnNetwork, mountOf, optionOf, parseMount, type Mount } from '../../real-cluster/clients/mounts.ts';
-import type { Database, Target } from '../../real-cluster/kinds/target.ts';
+import type { Target } from '../../real-cluster/kinds/target.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { hasAddress, type KnownMachine } from '../machines/known-machines.ts';
-import { hostsOfDatabase, variablesOverriding } from './database-hosts.ts';
 import { machineOfTarget } from './roles.ts';
 
 type Machines = Pick<Lab, 'machine'>;
@@ -34,16 +33,19 @@ export async function checkedTarget(
       if (reason !== undefined) throw refusal(target, reason);
     }
   };
-  if (target.kind === 'database') {
-    await ensureInside(hostsOf(target));
-    await ensureNotOverridden(target, lab, machines, signal);
+  const { reach } = target;
+  if ('isOwnClient' in reach) return target;
+  if ('doubt' in reach) throw doubt(target, reach.doubt, 'write each host into the URL, and no service');
+  if ('hosts' in reach) {
+    if (reach.usesSocket === true && name === undefined) throw refusal(target, 'it is a socket of this host');
+    await ensureInside(reach.hosts);
+    await ensureNotOverridden(target, reach.overriddenBy ?? [], { lab, machines }, signal);
+    return target;
   }
-  if (target.kind === 'address') await ensureInside([target.host]);
-  if (target.kind !== 'folder') return target;
 
   if (name === undefined) throw refusal(target, 'it is a folder of this host');
   const { ssh, syncedFolders } = nodeNamed(machines, name);
-  const path = shellQuote(target.path);
+  const path = shellQuote(reach.folder);
   const command = `readlink -f ${path} || echo ${path}
     sudo -n -u ${shellQuote(ssh.user)} test -w ${path} && echo writable
     cat /proc/self/mountinfo`;
@@ -83,21 +85,12 @@ function whyOutside(
   return undefined;
 }
 
-function hostsOf(target: Target & Database): string[] {
-  const found = hostsOfDatabase(target.url);
-  if ('doubt' in found) throw doubt(target, found.doubt, 'write each host into the URL, and no service');
-  if (found.usesSocket && target.destination === undefined)
-    throw refusal(target, 'it is a socket of this host');
-  return found.hosts;
-}
-
 async function ensureNotOverridden(
-  target: Target & Database,
-  lab: Machines,
-  machines: readonly KnownMachine[],
+  target: Target,
+  variables: readonly string[],
+  { lab, machines }: { lab: Machines; machines: readonly KnownMachine[] },
   signal: AbortSignal,
 ): Promise<void> {
-  const variables = variablesOverriding(target);
   if (variables.length === 0) return;
   const name = machineOfTarget(target);
   let isSet = (variable: string): boolean => (process.env[variable] ?? '') !== '';

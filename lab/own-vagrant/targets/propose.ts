@@ -1,19 +1,10 @@
 import { addressOf } from '../../machines/topology.ts';
 import { isOnNetwork, parseMount } from '../../real-cluster/clients/mounts.ts';
+import { urlKinds } from '../../real-cluster/kinds/url-kinds.ts';
 import type { KnownMachine } from '../machines/known-machines.ts';
 
-/** The services that lab recognises by their port. The user must fill in the capital letters. */
-const urlsByPort = new Map<number, (hosts: string[]) => string[]>([
-  [
-    5432,
-    (hosts) => [
-      `postgres://USER@${hosts.join(',')}/DATABASE${hosts.length > 1 ? '?target_session_attrs=read-write' : ''}`,
-    ],
-  ],
-  [3306, (hosts) => [`mysql://USER@${hosts.join(',')}/DATABASE`]],
-  [80, (hosts) => hosts.map((host) => `http://${host}/`)],
-  [443, (hosts) => hosts.map((host) => `https://${host}/`)],
-]);
+/** The services that lab recognises by their port. */
+const urlsByPort = urlKinds.flatMap(({ proposals }) => Object.entries(proposals));
 
 /** Returns targets for what lab sees in the machines: network mounts, databases and web servers. */
 export function proposedTargets(machines: readonly KnownMachine[]): string[] {
@@ -23,8 +14,8 @@ export function proposedTargets(machines: readonly KnownMachine[]): string[] {
       .filter((mount) => isOnNetwork(mount) && !syncedFolders.includes(mount.point))
       .map(({ point }) => `${name}:${point}`),
   );
-  const urls = [...urlsByPort].flatMap(([port, urlsOf]) => {
-    const servers = machines.filter(({ ports }) => ports.includes(port));
+  const urls = urlsByPort.flatMap(([port, urlsOf]) => {
+    const servers = machines.filter(({ ports }) => ports.includes(Number(port)));
     if (servers.length === 0) return [];
     // Without another machine, this host is the client.
     const client = machines.find((each) => !servers.includes(each));

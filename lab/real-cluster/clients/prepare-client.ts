@@ -1,17 +1,14 @@
 import { isIPv4 } from 'node:net';
-import { ownClientWorkload } from '../../results/clients/own-client.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
-import { prepareAddress } from '../kinds/address.ts';
-import { prepareDatabase } from '../kinds/database.ts';
-import { prepareFolder } from '../kinds/folder.ts';
 import type { Target } from '../kinds/target.ts';
 import { preparationMs, type ClientMachine } from './client-machine.ts';
-import type { Client, Site, Usage } from './client.ts';
+import type { Client } from './client.ts';
+import type { OnClient } from './usage.ts';
 
 /** Shows that a client can use its target. @throws HostError if it cannot */
-export async function prepareClient(target: Target, site: Site, signal: AbortSignal): Promise<Client> {
+export async function prepareClient(target: Target, site: OnClient, signal: AbortSignal): Promise<Client> {
   const { keeper, machine } = site;
-  const usage = await usageOf(target, site, signal);
+  const usage = await target.prepare(site, signal);
   const { address = '', table } = usage;
   // Clients often reach a database through a proxy of their own, whose address every server has.
   const isOwnProxy = table !== undefined && address.startsWith('127.');
@@ -19,19 +16,6 @@ export async function prepareClient(target: Target, site: Site, signal: AbortSig
   const ownAddress =
     serviceAddress === undefined ? undefined : await sourceAddress(serviceAddress, machine, signal);
   return { ...usage, name: target.client, target, keeper, machine, serviceAddress, ownAddress };
-}
-
-function usageOf(target: Target, site: Site, signal: AbortSignal): Promise<Usage> {
-  switch (target.kind) {
-    case 'folder':
-      return prepareFolder(target, site, signal);
-    case 'address':
-      return prepareAddress(target, site, signal);
-    case 'database':
-      return prepareDatabase(target, site, signal);
-    case 'own-client':
-      return Promise.resolve({ workload: ownClientWorkload, endpoints: [] });
-  }
 }
 
 async function sourceAddress(

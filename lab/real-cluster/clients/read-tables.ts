@@ -2,8 +2,9 @@ import type { WriterData } from '../../probe.ts';
 import { readBacksOf } from '../../run/writers/written-records.ts';
 import { LabError } from '../../util/errors.ts';
 import { pause } from '../../util/time/wait.ts';
-import type { Client, OwnTable } from './client.ts';
+import type { Client } from './client.ts';
 import { readLimitMs, whyUnread, type ReadBacks } from './read-back.ts';
+import type { OwnTable } from './usage.ts';
 
 const readAgainAfterMs = 2000;
 const maxReads = 10;

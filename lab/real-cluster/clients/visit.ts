@@ -6,9 +6,10 @@ import type { Access } from '../access/channel.ts';
 import { folderCreation } from '../kinds/folder.ts';
 import type { Target } from '../kinds/target.ts';
 import { clientMachine } from './client-machine.ts';
-import type { Client, Creation, Site } from './client.ts';
+import type { Client } from './client.ts';
 import { startKeeper, type Keeper } from './keeper.ts';
 import { prepareClient } from './prepare-client.ts';
+import type { Creation, OnClient } from './usage.ts';
 
 /** lab's stay on a client, from the first connection to the removal of what it has created. */
 export interface Visit {
@@ -16,7 +17,7 @@ export interface Visit {
   /** The name of the folder that the client may create below its target. */
   folderName: string;
   /** Shows that the client can use its target, and creates the folder or table. @throws HostError */
-  prepare(signal: AbortSignal, announce?: Site['announce']): Promise<Client>;
+  prepare(signal: AbortSignal, announce?: OnClient['announce']): Promise<Client>;
   /** Ends everything that lab has started there. Returns a sentence for each thing that may be left. */
   leave(): Promise<string[]>;
 }

@@ -1,5 +1,5 @@
 import type { AnsweringServer } from '../../results/measurement.ts';
-import type { Course } from '../clients/client.ts';
+import type { Course } from '../clients/usage.ts';
 import type { HostState, ServerState } from './server-state.ts';
 
 /** A server on which the writer began to commit. */

@@ -1,7 +1,7 @@
 import { clientProgram } from '../../run/writers/client-program.ts';
 import { perlCommand } from '../../util/programs/guest-program.ts';
 import type { ClientMachine } from '../clients/client-machine.ts';
-import type { Host } from '../kinds/target.ts';
+import type { Host } from './database.ts';
 import { parseServerState, type HostState, type ServerState } from './server-state.ts';
 
 export interface Limits {
@@ -22,7 +22,7 @@ export interface Question {
   /** What earlier answers have shown. Without any, the cluster is taken to be healthy. */
   known: readonly ServerState[];
   stateSql: string;
-  /** It runs only on a primary. */
+  /** It runs only on a primary, and must print `lab-done` at its end. */
   sql?: string;
   /** Unless this is set, the server must also be proven to be the present primary. */
   onlyReads?: boolean;

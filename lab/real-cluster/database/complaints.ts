@@ -1,8 +1,8 @@
 import type { ServerRole } from '../../results/measurement.ts';
 import { printable } from '../../util/text/printable.ts';
 import { withoutSecrets } from '../../util/text/secrets.ts';
-import type { Database } from '../kinds/target.ts';
 import type { Answer } from './ask-hosts.ts';
+import type { Database } from './database.ts';
 
 const roleInWords: Readonly<Record<Exclude<ServerRole, 'primary'>, string>> = {
   'read-only': 'the server is read-only',

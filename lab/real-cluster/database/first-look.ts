@@ -1,8 +1,8 @@
 import { HostError, TimeoutError, ignoring } from '../../util/errors.ts';
-import type { Site } from '../clients/client.ts';
-import type { Database, Host, StateQueries } from '../kinds/target.ts';
+import type { OnClient } from '../clients/usage.ts';
 import { askHosts, hostStatesOf, noAnswerWithin, stateLimitMs } from './ask-hosts.ts';
 import { complaintAbout, hintFor } from './complaints.ts';
+import type { Database, Host, StateQueries } from './database.ts';
 import { isWritableReplica, separatePrimariesOf, type HostState } from './server-state.ts';
 
 /** What lab knows of a healthy database. */
@@ -18,7 +18,7 @@ export interface FirstLook {
 export async function takeFirstLook(
   database: Database,
   hosts: readonly Host[],
-  site: Site,
+  site: OnClient,
   signal: AbortSignal,
 ): Promise<FirstLook> {
   const { url } = database;
@@ -59,7 +59,7 @@ export async function takeFirstLook(
   return { queries, before };
 }
 
-export function cannotWrite(complaint: string, database: Database, { where }: Site): HostError {
+export function cannotWrite(complaint: string, database: Database, { where }: OnClient): HostError {
   return new HostError(
     `${where} cannot write to ${database.url}: ${complaint}`,
     hintFor(complaint, database),
@@ -70,7 +70,7 @@ export function cannotWrite(complaint: string, database: Database, { where }: Si
 async function queriesFor(
   database: Database,
   hosts: readonly Host[],
-  site: Site,
+  site: OnClient,
   signal: AbortSignal,
 ): Promise<StateQueries> {
   const run = async ({ login }: Host, sql: string) => {
@@ -78,9 +78,7 @@ async function queriesFor(
     const result = await site.machine.exec(login, options).catch(ignoring(TimeoutError));
     return result ?? { status: 1, stdout: '', stderr: noAnswerWithin(stateLimitMs) };
   };
-  const greetings = await Promise.all(
-    hosts.map((host) => run(host, "SELECT CONCAT('lab-version ', VERSION()) AS lab;")),
-  );
+  const greetings = await Promise.all(hosts.map((host) => run(host, database.greeting)));
   const versions = greetings.map(({ stdout }) => /^(?:\| )?lab-version (.*)/m.exec(stdout)?.[1]);
   const version = versions.find((each) => each !== undefined);
   if (version === undefined) {

@@ -4,11 +4,11 @@ import { round } from '../../run/observe/journal.ts';
 import { formatRecord } from '../../run/writers/written-records.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import { pause } from '../../util/time/wait.ts';
-import type { Course, OwnTable, Site } from '../clients/client.ts';
-import type { Database, Host, StateQueries, Statements } from '../kinds/target.ts';
+import type { Course, OnClient, OwnTable } from '../clients/usage.ts';
 import { answeringServersOf, nameOf, type Surroundings } from './answering-servers.ts';
 import { askHosts, hostStatesOf, stateLimitMs, type Answer, type Limits } from './ask-hosts.ts';
 import { complaintAbout } from './complaints.ts';
+import { withFarewell, type Database, type Host, type StateQueries, type Statements } from './database.ts';
 import type { FirstLook } from './first-look.ts';
 import { parseServerState, separatePrimariesOf, type HostState, type ServerState } from './server-state.ts';
 import { tableCreation } from './table-removal.ts';
@@ -17,7 +17,7 @@ export interface TablePlace extends FirstLook {
   database: Database;
   hosts: readonly Host[];
   sql: Statements;
-  site: Site;
+  site: OnClient;
   primaryFile: string;
 }
 
@@ -52,10 +52,9 @@ export function ownTable(place: TablePlace): OwnTable {
   });
   const removeAtEnd = (completeProcess?: string): void => {
     const formerServers = formerServersOf(notes, surroundings());
-    const { url } = database;
     site.removeAtEnd(
       tableCreation({
-        url,
+        database,
         hosts,
         sql,
         known: known(),
@@ -106,6 +105,7 @@ export function ownTable(place: TablePlace): OwnTable {
     },
     servers: (written, course) => serversOf(notes, written, surroundings(course), after !== undefined),
     cautions: (written) => [
+      ...standbyCautions(written, database),
       ...avoidedCautions(notes.avoided, surroundings(), database),
       ...rightCautions(written, queries),
     ],
@@ -144,7 +144,13 @@ async function readRows(
 ): Promise<Answer> {
   const answers: Answer[] = [];
   for (const { login } of hosts) {
-    const question = { known, stateSql: queries.state, sql: sql.read, onlyReads: true, logins: [login] };
+    const question = {
+      known,
+      stateSql: queries.state,
+      sql: withFarewell(sql.read, database),
+      onlyReads: true,
+      logins: [login],
+    };
     answers.push(...(await askHosts(site.machine, question, limits)));
     const answer = answers.at(-1);
     if (answer?.server?.role !== 'primary') continue;
@@ -191,6 +197,11 @@ function formerServersOf({ turns }: WriterNotes, known: Surroundings): string[] 
     const isSameServer = process === last?.process || answering[n + 1]?.change === 'restart';
     return isReplaced && !isSameServer && !hosts.includes(name) ? `${name} (${identity})` : [];
   });
+}
+
+function standbyCautions(written: WriterData | undefined, { findingPrimary }: Database): string[] {
+  if (written?.samples.at(-1)?.error !== 'EROFS' || findingPrimary === undefined) return [];
+  return [`${written.client} only reached a standby at the end; ${findingPrimary}.`];
 }
 
 function rightCautions(written: WriterData | undefined, { grant }: StateQueries): string[] {

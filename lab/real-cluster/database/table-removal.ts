@@ -1,11 +1,11 @@
 import { clientProgram } from '../../run/writers/client-program.ts';
 import { perlCommand } from '../../util/programs/guest-program.ts';
-import type { Creation } from '../clients/client.ts';
-import type { Host, Statements } from '../kinds/target.ts';
+import type { Creation } from '../clients/usage.ts';
 import { knownArgument, type Question } from './ask-hosts.ts';
+import { withFarewell, type Database, type Host, type Statements } from './database.ts';
 
 export interface Removal extends Pick<Question, 'known' | 'stateSql'> {
-  url: string;
+  database: Database;
   hosts: readonly Host[];
   sql: Statements;
   /** Where the writer keeps the current primary. */
@@ -18,12 +18,28 @@ export interface Removal extends Pick<Question, 'known' | 'stateSql'> {
 
 /** Returns lab's table as something to remove. drop-table.pl decides where it is dropped. */
 export function tableCreation(removal: Removal): Creation {
-  const { url, hosts, sql, known, stateSql, primaryFile, completeProcess = '', formerServers = [] } = removal;
+  const {
+    database,
+    hosts,
+    sql,
+    known,
+    stateSql,
+    primaryFile,
+    completeProcess = '',
+    formerServers = [],
+  } = removal;
   const rowsSql = `${sql.count} ${sql.newest.replace('{number}', String(Number.MAX_SAFE_INTEGER))}`;
-  const words = [stateSql, primaryFile, rowsSql, sql.noTable.source, sql.drop, completeProcess];
+  const words = [
+    stateSql,
+    primaryFile,
+    rowsSql,
+    sql.noTable.source,
+    withFarewell(sql.drop, database),
+    completeProcess,
+  ];
   const logins = hosts.map(({ login }) => login);
   return {
-    title: `the table ${sql.table} in ${url}`,
+    title: `the table ${sql.table} in ${database.url}`,
     removal: perlCommand(clientProgram('drop-table'), knownArgument(known), ...words, ...logins),
     leftovers: (output) => {
       const states =

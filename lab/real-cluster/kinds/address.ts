@@ -5,9 +5,34 @@ import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { printable } from '../../util/text/printable.ts';
 import { shownUrl } from '../../util/text/shown-url.ts';
 import { preparationMs, programOn } from '../clients/client-machine.ts';
-import type { Site, Usage } from '../clients/client.ts';
-import type { Address } from './target.ts';
-import { badUrl, endpointOf, type UrlParts } from './url.ts';
+import type { OnClient, Usage } from '../clients/usage.ts';
+import type { UrlKind } from './target.ts';
+import { badUrl, endpointOf, type Endpoint, type UrlParts } from './url.ts';
+
+interface Address extends Endpoint {
+  protocol: keyof typeof defaultPorts;
+  /** With its query. */
+  path: string;
+}
+
+export const addresses: UrlKind = {
+  schemes: ['tcp', 'http', 'https'],
+  passwordHint: 'name a page that needs no login, or use --client with curl and ~/.netrc',
+  proposals: {
+    80: (hosts) => hosts.map((host) => `http://${host}/`),
+    443: (hosts) => hosts.map((host) => `https://${host}/`),
+  },
+  parse: (parts) => {
+    const address = parseAddress(parts);
+    return {
+      writesData: false,
+      reach: { hosts: [address.host] },
+      // A request starts curl, and needs several round trips.
+      ...(address.protocol === 'https' && { defaults: { 'probe.intervalMs': '250' } }),
+      prepare: (client, signal) => prepareAddress(address, client, signal),
+    };
+  },
+};
 
 /** A connection or a request that takes longer than this has failed. The clients of a twin wait as long. */
 const requestTimeoutMs = 2000;
@@ -31,19 +56,19 @@ const hints = new Map([
 ]);
 
 /** Reads `tcp://`, `http://` and `https://`. @throws UsageError */
-export function parseAddress(protocol: Address['protocol'], parts: UrlParts): Address {
-  const { url, user, hosts, query } = parts;
+export function parseAddress(parts: UrlParts): Address {
+  const { url, scheme, user, hosts, query } = parts;
+  const protocol = scheme === 'tcp' || scheme === 'http' ? scheme : 'https';
   const endpoint = endpointOf(hosts.join(), defaultPorts[protocol]);
   const path = (parts.path || '/') + query;
   const isPathValid = protocol === 'tcp' ? path === '/' : /^[!-~]+$/.test(path);
-  if (endpoint !== undefined && user === undefined && isPathValid)
-    return { kind: 'address', protocol, ...endpoint, path };
+  if (endpoint !== undefined && user === undefined && isPathValid) return { protocol, ...endpoint, path };
   const form = protocol === 'tcp' ? 'tcp://host:port' : `${protocol}://host[:port][/path], in ASCII`;
   throw badUrl(url, `write ${form}; an IPv6 address goes in brackets`);
 }
 
 /** Shows that the service answers. @throws HostError if it does not */
-export async function prepareAddress(address: Address, site: Site, signal: AbortSignal): Promise<Usage> {
+async function prepareAddress(address: Address, site: OnClient, signal: AbortSignal): Promise<Usage> {
   const { protocol, host, port, path } = address;
   if (protocol === 'https') await programOn(site, ['curl'], 'the package curl', signal);
   const inUrl = host.includes(':') ? `[${host}]` : host;

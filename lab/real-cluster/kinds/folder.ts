@@ -5,18 +5,27 @@ import { HostError, TimeoutError, UsageError, ignoring, inQuotes } from '../../u
 import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
 import { printable } from '../../util/text/printable.ts';
 import { clientScript, preparationMs } from '../clients/client-machine.ts';
-import { recordsFile, type Creation, type OwnFolder, type Site, type Usage } from '../clients/client.ts';
+import { recordsFile } from '../clients/client.ts';
 import { isOnNetwork, mountOf, parseMount, serverAddressOf, workloadOn } from '../clients/mounts.ts';
-import type { Folder } from './target.ts';
+import type { Creation, OnClient, OwnFolder, Usage } from '../clients/usage.ts';
+import type { Place } from './target.ts';
 
 export const targetForms =
   'write /path, host:/path, or a URL such as https://host/health or postgres://user@host/database';
 
 /** @throws UsageError */
-export function parseFolder(place: string, destination: string | undefined, cwd: string): Folder {
-  if (destination === undefined) return { kind: 'folder', path: resolve(cwd, place) };
-  if (place.startsWith('/')) return { kind: 'folder', path: place.replace(/(?<=.)\/+$/, '') };
+export function parseFolder(place: string, destination: string | undefined, cwd: string): Place {
+  if (destination === undefined) return folderAt(resolve(cwd, place));
+  if (place.startsWith('/')) return folderAt(place.replace(/(?<=.)\/+$/, ''));
   throw new UsageError(`${inQuotes(`${destination}:${place}`)} has no absolute path`, targetForms);
+}
+
+export function folderAt(path: string): Place {
+  return {
+    writesData: true,
+    reach: { folder: path },
+    prepare: (client, signal) => prepareFolder(path, client, signal),
+  };
 }
 
 /** @param parentIdentity the device and inode of its parent; empty if they are not known */
@@ -28,7 +37,7 @@ export function folderCreation(path: string, where: string, parentIdentity = '')
 }
 
 /** Creates a new folder below the target, and tries a write in it. @throws HostError if it cannot */
-export async function prepareFolder({ path }: Folder, site: Site, signal: AbortSignal): Promise<Usage> {
+async function prepareFolder(path: string, site: OnClient, signal: AbortSignal): Promise<Usage> {
   const ownPath = posix.join(path, site.folderName);
   site.removeAtEnd(folderCreation(ownPath, site.where));
   const folder = await createFolder(path, site, signal);
@@ -50,7 +59,7 @@ export async function prepareFolder({ path }: Folder, site: Site, signal: AbortS
 
 async function createFolder(
   path: string,
-  { keeper, machine, where, folderName: name }: Site,
+  { keeper, machine, where, folderName: name }: OnClient,
   signal: AbortSignal,
 ): Promise<OwnFolder> {
   const command = perlCommand(guestProgram(new URL('prepare-folder.pl', import.meta.url)), path, name);

@@ -1,4 +1,4 @@
-import type { StateQueries } from './target.ts';
+import type { StateQueries } from '../database/database.ts';
 
 /** The names that MySQL uses since 8.0.22. It has dropped the older ones in 8.4. */
 const currentNames = { sources: 'SHOW REPLICA STATUS;', replicas: 'SHOW REPLICAS;' };

@@ -1,11 +1,21 @@
 import { unescape } from 'node:querystring';
 import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { databasePlace } from '../database/database-place.ts';
+import { sqlDialect, type Database, type Statements } from '../database/database.ts';
 import { mysqlStateQueries } from './mysql-state.ts';
-import type { Database, Statements } from './target.ts';
+import type { UrlKind } from './target.ts';
 import { badUrl, endpointOf, parametersOf, type UrlParts } from './url.ts';
 
 export const mysqlPasswordFile = '~/.my.cnf';
+
+export const mysql: UrlKind = {
+  schemes: ['mysql'],
+  aliases: ['mariadb'],
+  passwordHint: `put it into ${mysqlPasswordFile} on the client, as password=... below [client], with mode 600`,
+  proposals: { 3306: (hosts) => [`mysql://USER@${hosts.join()}/DATABASE`] },
+  parse: (parts) => databasePlace(parseMysql(parts)),
+};
 
 /** The program accepts these only before all other options, and in this order. */
 const fileOptions = ['defaults-file', 'defaults-extra-file', 'defaults-group-suffix', 'login-path'];
@@ -79,7 +89,7 @@ export function parseMysql({ url, user, hosts, path, query }: UrlParts): Databas
       (server) => `LC_ALL=C exec ${[program, ...common, ...server].map(shellQuote).join(' ')}`,
     );
   return {
-    kind: 'database',
+    ...sqlDialect,
     url,
     endpoints,
     programs: ['mariadb', 'mysql'],

@@ -1,4 +1,4 @@
-import type { StateQueries } from './target.ts';
+import type { StateQueries } from '../database/database.ts';
 
 const isReadOnly = "current_setting('transaction_read_only') = 'on'";
 const thisDatabase = '(SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())';

@@ -1,11 +1,31 @@
 import { isIPv6 } from 'node:net';
 import { unescape } from 'node:querystring';
+import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { isListed, libpqParameters } from '../../util/text/harmless-words.ts';
+import { databasePlace } from '../database/database-place.ts';
+import { sqlDialect, type Database, type Statements } from '../database/database.ts';
 import { postgresStateQueries } from './postgres-state.ts';
-import type { Database, Statements } from './target.ts';
+import type { UrlKind } from './target.ts';
 import { badUrl, endpointOf, parametersOf, type UrlParts } from './url.ts';
 
 export const postgresPasswordFile = '~/.pgpass';
+
+export const postgres: UrlKind = {
+  schemes: ['postgres'],
+  aliases: ['postgresql'],
+  passwordHint: `put it into ${postgresPasswordFile} on the client, as host:port:database:user:password, with mode 600`,
+  proposals: {
+    5432: (hosts) => [
+      `postgres://USER@${hosts.join()}/DATABASE${hosts.length > 1 ? '?target_session_attrs=read-write' : ''}`,
+    ],
+  },
+  parse: (parts) => {
+    const database = parsePostgres(parts);
+    ensureLibpqParameters(parts);
+    return databasePlace(database);
+  },
+};
 
 /** Without a time limit, psql would never get past a host that hangs. The URL may set another one. */
 const environment =
@@ -29,12 +49,13 @@ export function parsePostgres(parts: UrlParts): Database {
       'write postgres://user@host[:port][,host...]/database; an IPv6 address goes in brackets',
     );
   return {
-    kind: 'database',
+    ...sqlDialect,
     url,
     endpoints,
     programs: ['psql'],
     packages: 'the package postgresql-client on Debian and Ubuntu, or postgresql on RHEL and SUSE',
     passwordFile: postgresPasswordFile,
+    overriddenBy: ['PGHOSTADDR', 'PGSERVICE'],
     ...(hosts.length > 1 &&
       !query.includes('target_session_attrs=') && {
         findingPrimary: 'add target_session_attrs=read-write to the URL, so that psql looks for the primary',
@@ -50,6 +71,17 @@ export function parsePostgres(parts: UrlParts): Database {
       /^lab-schema (.+)$/m.exec(await run("SELECT 'lab-schema ' || quote_ident(current_schema());"))?.[1],
     sql: statementsOn,
   };
+}
+
+/** psql gets the URL as an argument, and quotes the parameters that it refuses. @throws UsageError */
+function ensureLibpqParameters({ query }: UrlParts): void {
+  const isWellFormed = /^(?:\?(?:\w+=(?:[^&=%]|%(?!00)[\da-f]{2})*(?:&|$))*)?$/i.test(query);
+  if (isWellFormed && parametersOf(query).every(([name]) => isListed(name, `${libpqParameters} options`)))
+    return;
+  throw new UsageError(
+    'the postgres:// URL has a parameter that is malformed, or that lab does not know',
+    'write name=value, with %3D for = in a value; put other parameters into ~/.pg_service.conf, and name it with service=',
+  );
 }
 
 const loginTo = (url: string, program: string): string =>

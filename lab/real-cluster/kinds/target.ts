@@ -1,103 +1,45 @@
+import type { OnClient, Usage } from '../clients/usage.ts';
+import type { UrlParts } from './url.ts';
+
 /** What one client measures. */
-export type Target = Place & {
+export interface Target extends Place {
   /** As the user wrote it, but for the hidden values of a URL. */
   text: string;
   /** The client's name in the record. */
   client: string;
   /** What ssh connects to; undefined for this machine. */
   destination: string | undefined;
-};
-
-export type Place = Folder | Address | Database | { kind: 'own-client' };
-
-export interface Folder {
-  kind: 'folder';
-  path: string;
 }
 
-export interface Endpoint {
-  /** A name, or an address without brackets. */
-  host: string;
-  port: number;
+/** A folder or a service, with all that depends on its kind. */
+export interface Place {
+  /** True if lab writes there, and reads that back. */
+  writesData: boolean;
+  reach: Reach;
+  /** The settings that suit it, unless the user gives others. */
+  defaults?: Readonly<Record<string, string>>;
+  /** Shows that a client can use it, and creates what the writer needs. @throws HostError */
+  prepare(client: OnClient, signal: AbortSignal): Promise<Usage>;
 }
 
-export interface Address extends Endpoint {
-  kind: 'address';
-  protocol: 'tcp' | 'http' | 'https';
-  /** With its query. */
-  path: string;
-}
+/** Where its client goes. In a Vagrant project, a guard refuses what may lead outside. */
+export type Reach =
+  | { folder: string }
+  | { hosts: readonly string[]; usesSocket?: boolean; overriddenBy?: readonly string[] | undefined }
+  /** Why lab cannot tell. */
+  | { doubt: string }
+  /** Only the user's own client runs. lab connects to nothing. */
+  | { isOwnClient: true };
 
-/** A database, and how its own client program talks to it. */
-export interface Database {
-  kind: 'database';
-  /** As messages show it. */
-  url: string;
-  endpoints: Endpoint[];
-  /** The names that the program may have, and what to install. */
-  programs: string[];
-  packages: string;
-  passwordFile: string;
-  /** What to change if the URL names several servers, but the program does not look for the primary. */
-  findingPrimary?: string;
-  /** The options of the program that the URL sets. */
-  optionsInUrl: string[];
-  /** What to do if the program lacks one of them, or if the server is a writable replica. */
-  hints: { unknownOption: string; replica: string; stoppedReplica: string };
-  /** Returns the shell commands that the writer tries. Each runs the SQL on its input, and ends at an error. */
-  logins: (program: string) => string[];
-  /** Returns such a command for each host of the URL, which reaches it whatever its role is. */
-  hosts: (program: string) => Host[];
-  /** @param works returns true if some SQL succeeds on every host that is up */
-  stateQueries: (version: string, works: (sql: string) => Promise<boolean>) => Promise<StateQueries>;
-  /** Returns the schema for lab's table, quoted for SQL. @param run returns the output of SQL on the primary */
-  schema: (run: (sql: string) => Promise<string>) => Promise<string | undefined>;
-  sql: (schema: string, name: string) => Statements;
+/** A kind of target that is written as a URL. */
+export interface UrlKind {
+  schemes: readonly string[];
+  /** Further schemes, which messages do not list. */
+  aliases?: readonly string[];
+  /** @throws UsageError */
+  parse(parts: UrlParts): Place;
+  /** What to do instead of writing a password into the URL. */
+  passwordHint: string;
+  /** The URLs to propose for machines that listen on a port. The user must fill in the capital letters. */
+  proposals: Readonly<Record<number, (hosts: string[]) => string[]>>;
 }
-
-export interface Host {
-  /** As in the URL. */
-  name: string;
-  login: string;
-}
-
-/** The SQL that makes a server print its state, in the form that database-server.pl reads. */
-export interface StateQueries {
-  state: string;
-  /** With what is only needed before the drill: the servers that replicate from it. */
-  survey: string;
-  /** For use between `prepare` and `commit`. */
-  inCommit: string;
-  /** With `busy`, which says that a statement on the table is still running. */
-  atLogin: (name: string) => string;
-  /** The GRANT that the user needs to see the state of the replication. */
-  grant: string;
-  hasRight: boolean;
-}
-
-/** The SQL for lab's table. It runs after that for the state, on the same connection. */
-export interface Statements {
-  /** Its name, with the schema. */
-  table: string;
-  /** Fails if the table could not be removed again. Prints `lab-published` if it must not be created. */
-  check: string;
-  create: string;
-  /** Fails if a right on the table is missing. It leaves no row. */
-  trial: string;
-  /** These two commit the row `{number}` with the text `{record}`. The first alone leaves nothing behind. */
-  prepare: string;
-  commit: string;
-  /** A pattern in Perl for what the program prints once the server has acknowledged that. */
-  acknowledgement: string;
-  /** Prints the text of each row. */
-  read: string;
-  /** Prints `lab-rows <count>`. */
-  count: string;
-  /** Prints `lab-newest` and the highest number of a row before `{number}`, or -1. */
-  newest: string;
-  drop: string;
-  /** Matches the error of a server that does not have the table, in Perl too. */
-  noTable: RegExp;
-}
-
-export const isDataTarget = ({ kind }: Place): boolean => kind === 'folder' || kind === 'database';

@@ -1,7 +1,12 @@
 import { isIPv6 } from 'node:net';
 import { unescape } from 'node:querystring';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import type { Endpoint } from './target.ts';
+
+export interface Endpoint {
+  /** A name, or an address without brackets. */
+  host: string;
+  port: number;
+}
 
 /** The parts of a URL, still encoded. Node's own parser refuses a URL with several hosts. */
 export interface UrlParts {

@@ -40,7 +40,6 @@ export function cautionsOf(seen: Observations, events: readonly TimelineEvent[])
   return [
     ...mountCautions(seen.clients),
     ...unsteadyCautions(seen),
-    ...seen.clients.flatMap((client) => standbyCautions(client, seen)),
     ...seen.clients.flatMap(
       ({ name, table }) => table?.cautions(seen.data.find(({ client }) => client === name)) ?? [],
     ),
@@ -62,12 +61,6 @@ function unsteadyCautions({ calls, callers }: Observations): string[] {
       ({ client }) =>
         `Your client failed on ${client} even before the fault, so it has no row among the clients.`,
     );
-}
-
-function standbyCautions({ name, target }: Client, { data }: Observations): string[] {
-  const lastError = data.find(({ client }) => client === name)?.samples.at(-1)?.error;
-  const advice = target.kind === 'database' && lastError === 'EROFS' ? target.findingPrimary : undefined;
-  return advice === undefined ? [] : [`${name} only reached a standby at the end; ${advice}.`];
 }
 
 /** Says where more than one server may have been active. */
@@ -155,7 +148,7 @@ export function notCheckedOf({ readers, servers, clients }: Observations): Measu
   const hasServers = servers.servers.length > 0;
   const pair = lockPairOf(readers);
   const connecting = clients
-    .filter(({ target }) => target.kind === 'address')
+    .filter(({ workload }) => workload === 'connect')
     .map(({ target }) => target.text);
   const unfollowed = clients.filter(({ address = '' }) => isIPv6(address)).map(({ address }) => address);
   const asksServers = clients.every(({ table }) => table !== undefined);

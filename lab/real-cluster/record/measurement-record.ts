@@ -200,7 +200,7 @@ function measurementOf(seen: Observations, takeovers: SeenTakeover[], cautions: 
     return {
       target: target.text,
       client: name,
-      ...(target.kind === 'folder' && { path: target.path }),
+      ...(folder && { path: folder.parent }),
       ...(table && { table: table.name, database: table.servers(written, course) }),
       ...(folder && { mount: { type, source, options: withoutSecrets(options.join(',')) } }),
       ...(whyLost !== undefined && { whyLost }),

@@ -1,5 +1,5 @@
 import type { ClientResult, NfsLock } from '../record.ts';
-import { ownClientWorkload } from './own-client.ts';
+import { traitsOfWorkload } from './workloads.ts';
 
 /**
  * Errors that a web or database client normally gets while the server is down. They count as part of the
@@ -17,22 +17,15 @@ interface Circumstances {
   diskWasFull: boolean;
 }
 
-/**
- * Filters out expected errors. ENOSPC is expected if the disk was full. `outageErrors` are expected too,
- * except on a file system or block device: those should block during an outage, because few programs survive
- * an I/O error.
- */
+/** Filters out expected errors. ENOSPC is expected if the disk was full. */
 export function harmfulErrors(
   errors: ClientResult['errors'],
   { lock, diskWasFull, workload }: Circumstances,
 ): ClientResult['errors'] {
-  // A real database may refuse a commit in many ways, and promises nothing for it. The user's own client has a
-  // check of its own.
-  if (workload === 'sql-commit' || workload === ownClientWorkload) return {};
+  const { harmful } = traitsOfWorkload(workload);
+  if (harmful === 'none') return {};
   const usesFilesOrDisk =
-    workload === unknownWorkload
-      ? lock !== null && lock !== 'none'
-      : ['nfs-append', 'smb-append', 'block-append'].includes(workload);
+    workload === unknownWorkload ? lock !== null && lock !== 'none' : harmful === 'every error';
   // For the HTTP writer, EBADMSG means that it read back wrong data. Clients that only fetch a page use it
   // for an answer that is not HTTP.
   const isOutage = (name: string) => (name === 'EBADMSG' ? workload !== 'http-put' : outageErrors.test(name));

@@ -4,7 +4,7 @@
 #     ask_hosts($limit_ms, $sql_for, @logins)
 #
 # $sql_for gets each server that answers, and returns the SQL to run there on the same connection, if any. The result has an attempt
-# for each login, with its "server" if that has answered, and "is_done" if all the SQL has succeeded.
+# for each login, with its "server" if that has answered, and "is_done" if the SQL has printed "lab-done".
 
 my ($known, $state_sql) = splice @ARGV, 0, 2;
 remember($known);
@@ -19,7 +19,7 @@ sub ask_hosts {
     for my $attempt (grep { !$_->{server} } @running) {
       $attempt->{server} = server_in($attempt->{text}) // next;
       my $sql = $sql_for->($attempt->{server});
-      syswrite $attempt->{input}, "$sql\nSELECT 'lab-done' AS lab;\n" if $sql;
+      syswrite $attempt->{input}, "$sql\n" if $sql;
       close $attempt->{input};
     }
   }

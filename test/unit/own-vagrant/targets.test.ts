@@ -60,7 +60,7 @@ describe('the targets that lab proposes', () => {
       'app:/srv',
       'app:postgres://USER@192.168.56.11,192.168.56.12/DATABASE?target_session_attrs=read-write',
     ]);
-    expect(targetsOf(projectWith(...proposed)).map(({ kind }) => kind)).to.eql(['folder', 'database']);
+    expect(targetsOf(projectWith(...proposed)).map(({ writesData }) => writesData)).to.eql([true, true]);
   });
 
   it('are not invented', () => {
@@ -122,7 +122,7 @@ describe('a target of a Vagrant project', () => {
     'app:mysql://a@db1/shop?defaults-extra-file=/etc/app.cnf',
   ])
     it(`is accepted: ${text}`, async () => {
-      expect((await check(text)).kind).to.equal('database');
+      expect((await check(text)).writesData).to.equal(true);
     });
 
   it('is refused if this host would not reach a machine at its address', async () => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { clientMachine } from '../../../lab/real-cluster/clients/client-machine.ts';
 import { startKeeper } from '../../../lab/real-cluster/clients/keeper.ts';
+import { folderAt } from '../../../lab/real-cluster/kinds/folder.ts';
 import { visitClient } from '../../../lab/real-cluster/clients/visit.ts';
 import { messageOf } from '../../../lab/util/errors.ts';
 import { inFolder } from '../cli/run-lab.ts';
@@ -11,7 +12,7 @@ import { fakeNetwork, isRunning, noSignal, until } from './rig.ts';
 describe('the keeper on a client of a real cluster', function () {
   this.timeout(90_000);
   const targetOn = (path: string) =>
-    ({ kind: 'folder', text: '', client: 'web1', destination: 'web1', path }) as const;
+    ({ ...folderAt(path), text: '', client: 'web1', destination: 'web1' }) as const;
 
   it('delivers every line and every command exactly once, through a broken connection', () =>
     inFolder(async (folder) => {

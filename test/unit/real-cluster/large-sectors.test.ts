@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { isWriting } from '../../../lab/real-cluster/clients/client.ts';
 import { readBack } from '../../../lab/real-cluster/clients/read-back.ts';
+import { folderAt } from '../../../lab/real-cluster/kinds/folder.ts';
 import { visitClient } from '../../../lab/real-cluster/clients/visit.ts';
 import { startWriterOn } from '../../../lab/real-cluster/clients/workloads.ts';
 import { untilAllWrite } from '../../../lab/run/writers/writer-waits.ts';
@@ -25,7 +26,7 @@ describe('a disk with sectors of 4096 bytes', function () {
       const { access, share: path } = fakeNetwork(folder);
       if (spawnSync('sh', ['-c', mountScript, 'sh', join(folder, 'disk'), path]).status !== 0) this.skip();
       try {
-        const target = { kind: 'folder', text: '', client: 'web1', destination: 'web1', path } as const;
+        const target = { ...folderAt(path), text: '', client: 'web1', destination: 'web1' } as const;
         const visit = await visitClient(access, target, 60, noSignal);
         try {
           const client = await visit.prepare(noSignal);

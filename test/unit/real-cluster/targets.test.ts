@@ -1,4 +1,7 @@
 import { expect } from 'chai';
+import { parseAddress } from '../../../lab/real-cluster/kinds/address.ts';
+import { parseMysql } from '../../../lab/real-cluster/kinds/mysql.ts';
+import { partsOf } from '../../../lab/real-cluster/kinds/url.ts';
 import { parseMachines } from '../../../lab/real-cluster/targets.ts';
 import { formatRecord, parseRecords } from '../../../lab/run/writers/written-records.ts';
 import { UsageError } from '../../../lab/util/errors.ts';
@@ -8,32 +11,38 @@ const parse = (targets: string[], servers: string[] = [], platform: NodeJS.Platf
 
 describe('the targets of a measurement', () => {
   const forms = {
-    '/mnt/a:b': { client: 'local', destination: undefined, path: '/mnt/a:b' },
-    share: { client: 'local', path: '/home/me/share' },
+    '/mnt/a:b': { client: 'local', destination: undefined, reach: { folder: '/mnt/a:b' } },
+    share: { client: 'local', reach: { folder: '/home/me/share' } },
     "me@Web1.example.org:/mnt/it's $(here)/": {
       client: 'web1',
       destination: 'me@Web1.example.org',
-      path: "/mnt/it's $(here)",
+      reach: { folder: "/mnt/it's $(here)" },
     },
-    '192.0.2.7:/': { client: 'host-192-0-2-7', path: '/' },
-    'tcp://192.0.2.100:443': { client: 'local', protocol: 'tcp', host: '192.0.2.100', port: 443 },
-    'web1:http://www.example.org/': {
-      destination: 'web1',
-      protocol: 'http',
-      host: 'www.example.org',
-      port: 80,
-    },
-    'tcp://[2001:db8::1]:80': { destination: undefined, host: '2001:db8::1', port: 80 },
-    'web1:https://example.org/health?deep=1': { protocol: 'https', port: 443, path: '/health?deep=1' },
-    'http://[::1]:8080/@me:a': { host: '::1', port: 8080, path: '/@me:a' },
-    'postgres://app@db1:5433,[::1]/app?passfile=/etc/pgpass': { kind: 'database' },
-    'postgresql://db:5432/app?user=app@server': { kind: 'database' },
-    'postgres:///app?service=shop': { kind: 'database' },
-    'web1:': { kind: 'own-client', client: 'web1', text: 'your client on web1' },
+    '192.0.2.7:/': { client: 'host-192-0-2-7', reach: { folder: '/' } },
+    'tcp://192.0.2.100:443': { client: 'local', writesData: false, reach: { hosts: ['192.0.2.100'] } },
+    'web1:http://www.example.org/': { destination: 'web1', reach: { hosts: ['www.example.org'] } },
+    'tcp://[2001:db8::1]:80': { destination: undefined, reach: { hosts: ['2001:db8::1'] } },
+    'web1:https://example.org/health?deep=1': { defaults: { 'probe.intervalMs': '250' } },
+    'postgres://app@db1:5433,[::1]/app?passfile=/etc/pgpass': { writesData: true },
+    'postgresql://db:5432/app?user=app@server': { writesData: true },
+    'postgres:///app?service=shop': { reach: { doubt: 'its service may name any host' } },
+    'web1:': { reach: { isOwnClient: true }, client: 'web1', text: 'your client on web1' },
   };
   for (const [text, expected] of Object.entries(forms))
     it(`understand ${text}`, () => {
-      expect(parse([text]).targets[0]).to.include(expected);
+      expect(parse([text]).targets[0]).to.deep.include(expected);
+    });
+
+  const addresses = {
+    'tcp://[2001:db8::1]:80': { protocol: 'tcp', host: '2001:db8::1', port: 80, path: '/' },
+    'http://www.example.org': { protocol: 'http', host: 'www.example.org', port: 80, path: '/' },
+    'https://example.org/health?deep=1': { protocol: 'https', port: 443, path: '/health?deep=1' },
+    'http://[::1]:8080/@me:a': { host: '::1', port: 8080, path: '/@me:a' },
+  };
+  for (const [url, expected] of Object.entries(addresses))
+    it(`find the parts of ${url}`, () => {
+      expect(parse([url]).targets).to.have.length(1);
+      expect(parseAddress(partsOf(url) ?? expect.fail())).to.include(expected);
     });
 
   const mistakes = {
@@ -110,7 +119,6 @@ describe('the targets of a measurement', () => {
     it(`show ${text} as ${shown}`, () => {
       const [target] = parse([text]).targets;
       expect(target?.text.replace(/:[\da-f]{16}$/, '')).to.equal(shown);
-      if (target?.kind === 'database') expect(target.url).to.equal(shown.replace(' #id', ''));
     });
 
   it('repeat no secret of a target that is named twice, or of a server', () => {
@@ -121,10 +129,8 @@ describe('the targets of a measurement', () => {
   });
 
   it('turn a mysql:// URL into options, with a login for each host', () => {
-    const [target] = parse([
-      'mysql://a%20b@db1,[::1]:3307/shop?ssl-ca=/c%26a&ssl&defaults-file=/my.cnf',
-    ]).targets;
-    const logins = target?.kind === 'database' ? target.logins('mariadb') : [];
+    const url = 'mysql://a%20b@db1,[::1]:3307/shop?ssl-ca=/c%26a&ssl&defaults-file=/my.cnf';
+    const logins = parseMysql(partsOf(url) ?? expect.fail()).logins('mariadb');
     expect(logins.map((login) => login.replace(/ --batch .* --skip-safe-updates/, ''))).to.deep.equal(
       ['--host=db1', '--host=::1 --port=3307 --protocol=TCP'].map(
         (server) =>
@@ -142,7 +148,7 @@ describe('the targets of a measurement', () => {
     expect(() => parse(['/Volumes/share'], [], 'darwin')).to.throw('the writers need Linux');
     expect(() => parse(['Z:\\share'], [], 'win32')).to.throw('the writers need Linux');
     expect(() => parse(['Z:/share'], [], 'win32')).to.throw('the writers need Linux');
-    expect(parse(['web1:/mnt'], [], 'win32').targets[0]).to.include({ path: '/mnt' });
+    expect(parse(['web1:/mnt'], [], 'win32').targets[0]?.reach).to.eql({ folder: '/mnt' });
   });
 
   it('get distinct names that fit into a record', () => {

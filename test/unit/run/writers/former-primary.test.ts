@@ -74,7 +74,7 @@ describe('the cleanup of a database', function () {
       inFolder(async (folder) => {
         if (writerFile !== undefined) writeFileSync(join(folder, 'primary'), `${writerFile}\n`);
         const logins = servers.map((server) => loginTo(server));
-        const args = [atStart, 'state', 'primary', 'rows', '^ERROR 1146', 'drop', '', ...logins];
+        const args = [atStart, 'state', 'primary', 'rows', '^ERROR 1146', 'drop\nlab-done', '', ...logins];
         // The program pauses only after a look at which it has dropped nothing.
         const program = `BEGIN { *CORE::GLOBAL::sleep = sub { exit } }\n${clientProgram('drop-table')}`;
         expect(await changesBy(folder, program, args, /^$/)).to.deep.equal(changes);

@@ -1,25 +1,15 @@
 // Where a database's client program connects. Besides the hosts of a URL, its parameters, the environment and
 // the program's own files have a say. lab reads only the URL, so that must leave nothing open.
-import type { Database } from '../../real-cluster/kinds/target.ts';
-import { endpointOf, parametersOf, partsOf } from '../../real-cluster/kinds/url.ts';
 import { hidden } from '../../util/text/shown-command.ts';
-
-export type DatabaseHosts = { hosts: string[]; usesSocket: boolean } | { doubt: string };
-
-/** They lead psql elsewhere, whichever host the URL names. */
-const overridingVariables = ['PGHOSTADDR', 'PGSERVICE'];
-
-export const variablesOverriding = ({ programs }: Database): string[] =>
-  programs.includes('psql') ? overridingVariables : [];
+import type { Reach } from '../kinds/target.ts';
+import { endpointOf, parametersOf, partsOf } from '../kinds/url.ts';
+import type { Database } from './database.ts';
 
 /** The folder of a socket, or the name of an abstract one. */
 const isSocket = (host: string): boolean => /^(?:\/|@|%2f)/i.test(host);
 
-/**
- * Returns every host that the URL names anywhere, even one that a parameter overrides.
- * @param url as messages show it, so parts of it may be hidden
- */
-export function hostsOfDatabase(url: string): DatabaseHosts {
+/** Returns every host that the URL names anywhere, even one that a parameter overrides. Parts of it may be hidden. */
+export function reachOf({ url, overriddenBy }: Database): Reach {
   const { hosts: inFront = [], query = '' } = partsOf(url) ?? {};
   const parameters = parametersOf(query);
   const valuesOf = (...names: string[]): string[] =>
@@ -38,5 +28,6 @@ export function hostsOfDatabase(url: string): DatabaseHosts {
   return {
     hosts: all.filter((host) => !isSocket(host)),
     usesSocket: all.some(isSocket) || valuesOf('socket').length > 0,
+    overriddenBy,
   };
 }

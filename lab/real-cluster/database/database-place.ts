@@ -1,17 +1,29 @@
 import { clientProgram } from '../../run/writers/client-program.ts';
 import { HostError } from '../../util/errors.ts';
+import { shownUrl } from '../../util/text/shown-url.ts';
 import { preparationMs, programOn } from '../clients/client-machine.ts';
-import type { Site, Usage } from '../clients/client.ts';
+import type { OnClient, Usage } from '../clients/usage.ts';
 import { addressOn } from '../clients/watch-names.ts';
-import { askHosts, knownArgument, stateLimitMs } from '../database/ask-hosts.ts';
-import { complaintAbout } from '../database/complaints.ts';
-import { cannotWrite, takeFirstLook } from '../database/first-look.ts';
-import { ownTable } from '../database/own-table.ts';
-import { tableCreation } from '../database/table-removal.ts';
-import type { Database } from './target.ts';
+import type { Place } from '../kinds/target.ts';
+import { askHosts, knownArgument, stateLimitMs } from './ask-hosts.ts';
+import { complaintAbout } from './complaints.ts';
+import { cannotWrite, takeFirstLook } from './first-look.ts';
+import { ownTable } from './own-table.ts';
+import { tableCreation } from './table-removal.ts';
+import { withFarewell, type Database } from './database.ts';
+import { reachOf } from './reach.ts';
+
+export function databasePlace(parsed: Database): Place {
+  const database = { ...parsed, url: shownUrl(parsed.url) };
+  return {
+    writesData: true,
+    reach: reachOf(database),
+    prepare: (client, signal) => prepareDatabase(database, client, signal),
+  };
+}
 
 /** Creates a new table on the primary, and shows that the client may use it. @throws HostError if it cannot */
-export async function prepareDatabase(database: Database, site: Site, signal: AbortSignal): Promise<Usage> {
+async function prepareDatabase(database: Database, site: OnClient, signal: AbortSignal): Promise<Usage> {
   const { url, endpoints, programs, packages } = database;
   const program = await programOn(site, programs, packages, signal);
   const hosts = database.hosts(program);
@@ -33,7 +45,12 @@ export async function prepareDatabase(database: Database, site: Site, signal: Ab
       'the database must accept commits, and the user must be allowed to create, write, read and drop a table',
     );
   const ensure = async (sql: string): Promise<string> => {
-    const question = { known, stateSql, sql, logins: logins.slice(first, first + 1) };
+    const question = {
+      known,
+      stateSql,
+      sql: withFarewell(sql, database),
+      logins: logins.slice(first, first + 1),
+    };
     const results = await askHosts(site.machine, question, { timeoutMs: preparationMs, signal });
     if (results[0]?.isDone === true) return results[0].output;
     throw cannotUse(complaintAbout(results, database));
@@ -50,7 +67,7 @@ export async function prepareDatabase(database: Database, site: Site, signal: Ab
     );
   const completeProcess = answers[first]?.server?.process;
   const primaryFile = `${site.keeper.folder}/primary`;
-  site.removeAtEnd(tableCreation({ url, hosts, sql, known, stateSql, primaryFile, completeProcess }));
+  site.removeAtEnd(tableCreation({ database, hosts, sql, known, stateSql, primaryFile, completeProcess }));
   site.announce(`lab creates the table ${sql.table} in ${url}, and drops it at the end.`);
   await ensure(sql.create);
   await ensure(sql.trial);
@@ -63,7 +80,7 @@ export async function prepareDatabase(database: Database, site: Site, signal: Ab
     sql.commit,
   ];
   return {
-    workload: 'sql-commit',
+    workload: database.workload,
     endpoints,
     address: only && (await addressOn(site.machine, only.host, signal)),
     table: ownTable({ database, hosts, sql, site, queries, before, primaryFile }),
