@@ -10,7 +10,7 @@ import * as needs from './needs.ts';
 
 /** The tests start these servers in namespaces, so apt must not start them on the host. */
 const servers = new Map([
-  ['postgres', needs.twinWriterNeeds],
+  ['postgres', [...needs.twinWriterNeeds, ...needs.redisNeeds]],
   [
     'drills',
     [
@@ -18,6 +18,7 @@ const servers = new Map([
       ...needs.patroniNeeds,
       ...needs.pgbouncerNeeds,
       ...needs.mariadbNeeds,
+      ...needs.redisNeeds,
       ...needs.webNeeds,
     ],
   ],

@@ -35,12 +35,16 @@ export const vagrantNeeds = needs({
 });
 
 /** For the Vagrant projects in examples/. */
-export const exampleNeeds = needs({ 'ansible-playbook': 'ansible-core', rsync: 'rsync' });
+export const exampleNeeds = needs({
+  'ansible-playbook': 'ansible-core',
+  rsync: 'rsync',
+  'redis-server': 'redis-server',
+});
 
 /** For test:keepalived. */
 export const keepalivedNeeds = needs({ keepalived: 'keepalived', ip: 'iproute2', unshare: 'util-linux' });
 
-/** For test:drills. Only PostgreSQL is used by a test that is not long. */
+/** For test:drills. Only PostgreSQL and Redis are used by tests that are not long. */
 const namespaceNeeds = { ip: 'iproute2', unshare: 'util-linux' };
 export const postgresNeeds = needs({ ...namespaceNeeds, pg_ctlcluster: 'postgresql' });
 /** The clients of a twin use Perl's driver. */
@@ -61,6 +65,11 @@ export const mariadbNeeds = needs({
   ...namespaceNeeds,
   mariadbd: 'mariadb-server',
   mariadb: 'mariadb-client',
+});
+export const redisNeeds = needs({
+  ...namespaceNeeds,
+  'redis-sentinel': 'redis-sentinel',
+  'redis-server': 'redis-server',
 });
 export const tlsNeeds = needs({ dnsmasq: 'dnsmasq-base', openssl: 'openssl' });
 export const webNeeds = [...tlsNeeds, ...needs({ ...namespaceNeeds, nginx: 'nginx-light', curl: 'curl' })];

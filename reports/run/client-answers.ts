@@ -32,6 +32,7 @@ const meanings = new Map([
   ['EROFS', 'the server was read-only'],
   ['EREPLICA', 'the server was a replica that nobody had promoted'],
   ['EUNPROVEN', 'the server may have been a former primary'],
+  ['ENEWSERVER', 'the primary was a server that was not known at the start, so lab did not use it'],
   ['ENORIGHT', 'the server did not show whether it replicates'],
   ['EAGAIN', 'the server was not ready'],
   ['ENOENT', "the server lacked lab's table"],

@@ -24,12 +24,12 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
-      'Measure what the clients of a real cluster see while you break it. lab writes only into new folders and tables of its own, and removes them.',
+      'Measure what the clients of a real cluster see while you break it. lab writes only into new folders, tables and keys of its own, and removes them.',
     )
     .usage('[target...] [options] [-- <command that causes the fault>]')
     .argument(
       '[target...]',
-      'a mounted folder, or a postgres, mysql, https, http or tcp URL; host: in front names a client',
+      'a mounted folder, or a postgres, mysql, redis, https, http or tcp URL; host: in front names a client',
     )
     .option('--server <host>', 'follow the journal of this server; repeatable', collect)
     .option('--log <file>', 'also read this log file on the servers; repeatable', collect)

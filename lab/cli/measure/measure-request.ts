@@ -99,7 +99,7 @@ function rpoOf(text: string | undefined, targets: readonly Target[]): number | u
   if (targets.some(({ writesData }) => writesData)) return durationSeconds(text, '--rpo', { least: 0 });
   throw new UsageError(
     '--rpo needs a target that writes data',
-    'add a folder, or a postgres:// or mysql:// URL; lab cannot count what other clients lose',
+    'add a folder, or a postgres://, mysql:// or redis:// URL; lab cannot count what other clients lose',
   );
 }
 

@@ -149,7 +149,7 @@ async function cutOffWriterOf(
   { server, takesClient }: { server: string; takesClient: boolean },
   clients: readonly Client[],
   visits: Visits,
-  ensureInside: (target: Target) => Promise<unknown>,
+  ensureInside: (target: Target) => Promise<Target>,
 ): Promise<CutOffWriter> {
   const what = `whether ${server} accepts writes while it is cut off`;
   const [first, ...others] = clients.filter(({ target }) => target.writesData);
@@ -166,8 +166,8 @@ async function cutOffWriterOf(
   const text = `${server}:${first.target.text.replace(/^[^/]*?:(?!\/\/)/, '')}`;
   const target = { ...first.target, text, client: name, destination: user + server };
   try {
-    await ensureInside(target);
-    const client = await visits.prepare(target, 0);
+    const { ensureInside: guard } = await ensureInside(target);
+    const client = await visits.prepare({ ...target, ...(guard && { ensureInside: guard }) }, 0);
     if (client.folder?.mount.type === first.folder?.mount.type) return { client };
     return { notChecked: { what, why: `it does not mount the target; name a second client` } };
   } catch (error) {

@@ -40,7 +40,7 @@ export async function checkedTarget(
     if (reach.usesSocket === true && name === undefined) throw refusal(target, 'it is a socket of this host');
     await ensureInside(reach.hosts);
     await ensureNotOverridden(target, reach.overriddenBy ?? [], { lab, machines }, signal);
-    return target;
+    return { ...target, ensureInside };
   }
 
   if (name === undefined) throw refusal(target, 'it is a folder of this host');

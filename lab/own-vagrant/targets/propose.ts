@@ -34,7 +34,7 @@ function privateAddressOf({ name, nics, addresses }: KnownMachine): string {
 export function proposalOf(machines: readonly KnownMachine[]): string {
   const targets = proposedTargets(machines);
   if (targets.length === 0)
-    return 'lab sees no network mount, database or web server; write e.g. "targets: [\'app:tcp://192.168.56.10:6379\']" into lab.yaml, see docs/guides/own-vagrant.md';
+    return 'lab sees no network mount, database or web server; write e.g. "targets: [\'app:tcp://192.168.56.10:5672\']" into lab.yaml, see docs/guides/own-vagrant.md';
   const lines = targets.map((target) => `    - ${JSON.stringify(target)}`);
   return ['write those that your applications use into lab.yaml:', '  targets:', ...lines].join('\n');
 }

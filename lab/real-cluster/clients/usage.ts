@@ -31,6 +31,8 @@ export interface OnClient {
   folderName: string;
   /** Call this before the thing exists, so that it is removed whenever lab dies. It replaces an earlier call. */
   removeAtEnd: (creation: Creation) => void;
+  /** Call this before a connection to hosts that the target does not name. @throws UsageError */
+  ensureAllowed: (hosts: readonly string[]) => Promise<void>;
   /** Tells the operator at once, so that it is known even if lab is killed. */
   announce: (text: string) => void;
 }

@@ -57,6 +57,7 @@ export async function visitClient(
     machine: clientMachine(target.client, keeper),
     where,
     folderName,
+    ensureAllowed: target.ensureInside ?? (() => Promise.resolve()),
     removeAtEnd: (creation: Creation) => {
       remaining = removeAtEnd(keeper, [creation]);
     },

@@ -60,7 +60,7 @@ export async function askHosts(
 const silence =
   /^no answer within|Connection refused|time(?:out expired|d out)|No route to host|is unreachable|could not translate host name|Is the server running|closed the connection unexpectedly|Can't connect to|Unknown (?:MySQL )?server host|initial communication packet/m;
 
-function isRefusal({ server, output }: Answer): boolean {
+export function isRefusal({ server, output }: Pick<Answer, 'server' | 'output'>): boolean {
   // Such a standby of PostgreSQL accepts no login, but has said what it is.
   if (server !== undefined || output.includes('Hot standby mode is disabled')) return false;
   // psql tries each address of a name, and only one of them may have answered.

@@ -38,7 +38,13 @@ function gistOf(output: string, { optionsInUrl }: Database): string {
   return printable(withoutSecrets(text)).slice(0, 600) || noReason;
 }
 
-export function hintFor(complaint: string, { passwordFile, findingPrimary, hints }: Database): string {
+export const ownHintFor = (complaint: string, { hints }: Database): string | undefined =>
+  hints.ofErrors?.find(([error]) => error.test(complaint))?.[1];
+
+export function hintFor(complaint: string, database: Database): string {
+  const { passwordFile, findingPrimary, hints } = database;
+  const ownHint = ownHintFor(complaint, database);
+  if (ownHint !== undefined) return ownHint;
   if (/unknown \w+ [\w-]+ in the URL/.test(complaint)) return hints.unknownOption;
   if (complaint.includes('in an option file') || complaint === noReason)
     return `check the option files on the client, such as ${passwordFile}`;

@@ -1,3 +1,4 @@
+import { containerOf } from '../../results/clients/workloads.ts';
 import { clientProgram } from '../../run/writers/client-program.ts';
 import { HostError } from '../../util/errors.ts';
 import { shownUrl } from '../../util/text/shown-url.ts';
@@ -6,7 +7,8 @@ import type { OnClient, Usage } from '../clients/usage.ts';
 import { addressOn } from '../clients/watch-names.ts';
 import type { Place } from '../kinds/target.ts';
 import { askHosts, knownArgument, stateLimitMs } from './ask-hosts.ts';
-import { complaintAbout } from './complaints.ts';
+import { complaintAbout, ownHintFor } from './complaints.ts';
+import { withServersFound } from './discover.ts';
 import { cannotWrite, takeFirstLook } from './first-look.ts';
 import { ownTable } from './own-table.ts';
 import { tableCreation } from './table-removal.ts';
@@ -18,13 +20,15 @@ export function databasePlace(parsed: Database): Place {
   return {
     writesData: true,
     reach: reachOf(database),
-    prepare: (client, signal) => prepareDatabase(database, client, signal),
+    prepare: async (client, signal) =>
+      await prepareDatabase(await withServersFound(database, client, signal), client, signal),
   };
 }
 
 /** Creates a new table on the primary, and shows that the client may use it. @throws HostError if it cannot */
 async function prepareDatabase(database: Database, site: OnClient, signal: AbortSignal): Promise<Usage> {
   const { url, endpoints, programs, packages } = database;
+  const noun = containerOf(database.workload);
   const program = await programOn(site, programs, packages, signal);
   const hosts = database.hosts(program);
   const logins = database.logins(program);
@@ -41,8 +45,9 @@ async function prepareDatabase(database: Database, site: OnClient, signal: Abort
   if (first < 0) throw cannotWrite(complaintAbout(answers, database), database, site);
   const cannotUse = (complaint: string): HostError =>
     new HostError(
-      `${site.where} cannot use a table of its own in ${url}: ${complaint}`,
-      'the database must accept commits, and the user must be allowed to create, write, read and drop a table',
+      `${site.where} cannot use a ${noun} of its own in ${url}: ${complaint}`,
+      ownHintFor(complaint, database) ??
+        `the database must accept commits, and the user must be allowed to create, write, read and drop a ${noun}`,
     );
   const ensure = async (sql: string): Promise<string> => {
     const question = {
@@ -68,7 +73,7 @@ async function prepareDatabase(database: Database, site: OnClient, signal: Abort
   const completeProcess = answers[first]?.server?.process;
   const primaryFile = `${site.keeper.folder}/primary`;
   site.removeAtEnd(tableCreation({ database, hosts, sql, known, stateSql, primaryFile, completeProcess }));
-  site.announce(`lab creates the table ${sql.table} in ${url}, and drops it at the end.`);
+  site.announce(`lab creates the ${noun} ${sql.table} in ${url}, and drops it at the end.`);
   await ensure(sql.create);
   await ensure(sql.trial);
   const [only] = endpoints.length === 1 ? endpoints : [];

@@ -16,7 +16,21 @@ export interface Database extends Dialect {
   /** The options of the program that the URL sets. */
   optionsInUrl: string[];
   /** What to do if the program lacks one of them, or if the server is a writable replica. */
-  hints: { unknownOption: string; replica: string; stoppedReplica: string };
+  hints: {
+    unknownOption: string;
+    replica: string;
+    stoppedReplica: string;
+    /** What to do about further errors of the program. */
+    ofErrors?: readonly (readonly [error: RegExp, hint: string])[];
+  };
+  /** Present if the hosts of the URL only know where the servers are. */
+  discover?: {
+    /** Each prints `lab-endpoint <host> <port>` for every server that it knows. */
+    commands: readonly string[];
+    databaseAt: (servers: readonly Endpoint[]) => Database;
+  };
+  /** How long a former primary may stay writable in a healthy cluster, if that is more than a moment. */
+  demotesWithinMs?: number;
   /** Returns the shell commands that the writer tries. Each runs the SQL on its input, and ends at an error. */
   logins: (program: string) => string[];
   /** Returns such a command for each host of the URL, which reaches it whatever its role is. */

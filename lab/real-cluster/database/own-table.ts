@@ -32,7 +32,7 @@ interface WriterNotes {
 /** A proxy may change the server with every commit. Of more turns than this, the first ones and the last count. */
 const maxTurns = 50;
 /** A cluster manager may be about to demote a second primary, a view may be spreading, or a server starting. */
-const looksAtSplit = 3;
+const splitSettlesMs = 4000;
 const lookAgainAfterMs = 2000;
 
 /** Follows the servers that have lab's table, from the first commit to the read-back. */
@@ -81,12 +81,12 @@ export function ownTable(place: TablePlace): OwnTable {
     },
     askHosts: async (signal) => {
       removeAtEnd();
-      for (let looks = 1; ; looks++) {
+      for (let waitedMs = 0; ; waitedMs += lookAgainAfterMs) {
         after = hostStatesOf(hosts, await ask(signal));
         removeAtEnd();
         const separate = separatePrimariesOf(after);
         const isSettled = separate.length === 0 && !after.some(({ refuses }) => refuses === true);
-        if (isSettled || looks === looksAtSplit) return separate;
+        if (isSettled || waitedMs >= (database.demotesWithinMs ?? splitSettlesMs)) return separate;
         await pause(lookAgainAfterMs, signal);
       }
     },

@@ -1,3 +1,4 @@
+import { containerOf } from '../../results/clients/workloads.ts';
 import { clientProgram } from '../../run/writers/client-program.ts';
 import { perlCommand } from '../../util/programs/guest-program.ts';
 import type { Creation } from '../clients/usage.ts';
@@ -37,9 +38,10 @@ export function tableCreation(removal: Removal): Creation {
     withFarewell(sql.drop, database),
     completeProcess,
   ];
+  const table = `${containerOf(database.workload)} ${sql.table}`;
   const logins = hosts.map(({ login }) => login);
   return {
-    title: `the table ${sql.table} in ${database.url}`,
+    title: `the ${table} in ${database.url}`,
     removal: perlCommand(clientProgram('drop-table'), knownArgument(known), ...words, ...logins),
     leftovers: (output) => {
       const states =
@@ -51,7 +53,7 @@ export function tableCreation(removal: Removal): Creation {
         ...hosts.map(({ name }, n) => ({ name, word: states[n] ?? 'silent' })),
         ...formerServers.map((name) => ({ name, word: 'former' })),
       ];
-      return leftoverSentences(sql.table, places);
+      return leftoverSentences(table, places);
     },
   };
 }
@@ -64,15 +66,13 @@ function leftoverSentences(table: string, places: readonly { name: string; word:
   const left = places.filter(({ word }) => word !== 'gone');
   return [...Map.groupBy(left, ({ word }) => word)].map(([word, group]) => {
     const names = [...new Set(group.map(({ name }) => name))].join(' and ');
-    if (word === 'silent')
-      return `The table ${table} may still be on ${names}, which did not answer. ${onPrimary}`;
-    if (word === 'former')
-      return `The table ${table} may still be on the former primary ${names}. ${onPrimary}`;
+    if (word === 'silent') return `The ${table} may still be on ${names}, which did not answer. ${onPrimary}`;
+    if (word === 'former') return `The ${table} may still be on the former primary ${names}. ${onPrimary}`;
     if (word === 'unproven')
-      return `The table ${table} is still on ${names}, because lab cannot prove that this is the only primary. Drop it only on the primary, if that still has it. A drop on a former primary may keep that from rejoining.`;
-    if (word === 'primary') return `lab could not drop the table ${table} on ${names}; please do that.`;
+      return `The ${table} is still on ${names}, because lab cannot prove that this is the only primary. Drop it only on the primary, if that still has it. A drop on a former primary may keep that from rejoining.`;
+    if (word === 'primary') return `lab could not drop the ${table} on ${names}; please do that.`;
     if (word === 'paired')
-      return `The table ${table} is still on ${names}. Drop it on one server of the pair when each has caught up with the other; a row that arrives later would stop the replication.`;
-    return `The table ${table} is still on ${names}, which is not a primary. ${onReplica}`;
+      return `The ${table} is still on ${names}. Drop it on one server of the pair when each has caught up with the other; a row that arrives later would stop the replication.`;
+    return `The ${table} is still on ${names}, which is not a primary. ${onReplica}`;
   });
 }

@@ -9,7 +9,7 @@ import { hasPassword } from './url.ts';
 /** @throws UsageError for a URL with a password or a token */
 export function ensureNoPassword(text: string): void {
   if (!hasPassword(text)) return;
-  const [, scheme = ''] = /([a-z]+):\/\//i.exec(text) ?? [];
+  const [, scheme = ''] = /([a-z+]+):\/\//i.exec(text) ?? [];
   throw new UsageError(
     'a URL has a password or a token, which reports and process lists would show',
     (kindOfScheme(scheme.toLowerCase()) ?? addresses).passwordHint,
@@ -22,7 +22,7 @@ export function ensureNoPassword(text: string): void {
  * @throws UsageError
  */
 export function ensureNoConnectionString(text: string): void {
-  const isPathOrUrl = /^(?:[\w.@-]+:)?(?:\.{0,2}[\\/]|[a-z]+:\/\/)/i.test(text);
+  const isPathOrUrl = /^(?:[\w.@-]+:)?(?:\.{0,2}[\\/]|[a-z+]+:\/\/)/i.test(text);
   if (isPathOrUrl || !/[=?]|:.*@/s.test(text)) return;
   throw new UsageError(
     'a target is neither a path nor a URL; it is not repeated here, because it may have a password',

@@ -9,6 +9,8 @@ export interface Target extends Place {
   client: string;
   /** What ssh connects to; undefined for this machine. */
   destination: string | undefined;
+  /** In a Vagrant project, the guard for hosts that turn up later. @throws UsageError */
+  ensureInside?: OnClient['ensureAllowed'];
 }
 
 /** A folder or a service, with all that depends on its kind. */

@@ -20,7 +20,7 @@ export interface UrlParts {
 }
 
 export function partsOf(url: string): UrlParts | undefined {
-  const found = /^([a-z]+):\/\/(?:([^/?#@\s]+)@)?([^/?#@\s]*)(\/[^?#\s]*)?(\?[^#\s]*)?$/.exec(url);
+  const found = /^([a-z+]+):\/\/(?:([^/?#@\s]+)@)?([^/?#@\s]*)(\/[^?#\s]*)?(\?[^#\s]*)?$/.exec(url);
   if (found === null) return undefined;
   const [, scheme = '', user, hosts = '', path = '', query = ''] = found;
   return { url, scheme, user, hosts: hosts === '' ? [] : hosts.split(','), path, query };

@@ -4,6 +4,8 @@ import { ownClientWorkload } from './own-client.ts';
 interface Traits {
   /** What its client does again and again on a real cluster. */
   operation: string;
+  /** What it writes into, if that is a database without tables. */
+  container?: string;
   /** False if lab knows no data of it. */
   writesData: boolean;
   /**
@@ -23,6 +25,7 @@ const traits = new Map<string, Traits>([
   ['smb-append', ofFiles],
   ['block-append', ofFiles],
   ['sql-commit', ofDatabase],
+  ['redis-commit', { ...ofDatabase, container: 'key' }],
   ['connect', { ...writer, operation: 'request', writesData: false }],
   [ownClientWorkload, { operation: 'call', writesData: false, harmful: 'none' }],
 ]);
@@ -30,3 +33,5 @@ const traits = new Map<string, Traits>([
 export const traitsOfWorkload = (workload: string): Traits => traits.get(workload) ?? writer;
 
 export const operationOf = (workload: string): string => traitsOfWorkload(workload).operation;
+
+export const containerOf = (workload: string): string => traitsOfWorkload(workload).container ?? 'table';

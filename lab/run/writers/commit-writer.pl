@@ -23,7 +23,7 @@ my ($turn, $next_login, $favoured_until, $next_row) = (0, 0, 0, $first);
 my ($last_process, $last_commit) = ('', now());
 remember($known);
 
-# The first match wins. PostgreSQL's errors have an SQLSTATE, and those of MySQL a number.
+# The first match wins. PostgreSQL's errors have an SQLSTATE, and those of MySQL a number. A program of lab's own names its errors.
 my @errors = (
   [EROFS => qr/\b25006:|is read-only|hot standby mode|^ERROR (?:1290|1792|1836)\b/m],
   [ENOENT => qr/\b42P01:|^ERROR 1146\b/m],
@@ -42,6 +42,7 @@ my %error_of_role = ('read-only' => 'EROFS', replica => 'EREPLICA', 'stopped-rep
 
 sub error_in {
   my ($text) = @_;
+  return $1 if $text =~ /^ERROR (E[A-Z]+): /m;
   my ($error) = grep { $text =~ $_->[1] } @errors;
   return $error ? $error->[0] : 'EIO';
 }

@@ -44,7 +44,7 @@ sub server_in {
   my $text = without_boxes($_[0]);
   my ($line) = $text =~ /^lab-server (.*)\n/m or return undef;
   my $server = fields_of($line);
-  $server->{process} = join '/', map { $server->{$_} // '' } qw(data machine started);
+  $server->{process} //= join '/', map { $server->{$_} // '' } qw(data machine started);
   $server->{sources} //= join ',', map { source_in($_) } rows_with('(?:Master|Source)_Server_Id', $text);
   $server->{replicas} = join ',', map { $_->{server_id} // () } rows_with('Server_Id', $text);
   return $server;

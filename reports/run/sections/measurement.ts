@@ -1,3 +1,4 @@
+import { containerOf } from '../../../lab/results/clients/workloads.ts';
 import { recoveryPointOf, recoveryTimeOf } from '../../../lab/results/clients/objectives.ts';
 import { databasesOf } from '../../../lab/results/clients/who-answered.ts';
 import type {
@@ -54,15 +55,18 @@ export function measurementSection(record: RunRecord): Content {
     ['Ended', record.kind === 'project' ? null : ended],
   ];
   const givenFacts = facts.filter(([, value]) => value !== null);
-  const content = [table('The measurement', ['What', 'Value'], givenFacts), targetTable(measurement)];
+  const content = [table('The measurement', ['What', 'Value'], givenFacts), targetTable(measurement, record)];
   return section('What was measured', content, { id: 'measurement' });
 }
 
-function targetTable({ targets }: Measurement): Content {
+function targetTable({ targets }: Measurement, { clients }: RunRecord): Content {
   return tableOf({ label: 'Targets', look: 'stacked' }, targets, [
     ['Client', ({ client }) => client],
     ['Target', ({ target }) => target],
-    ['Storage', storageInWords],
+    [
+      'Storage',
+      (target) => storageInWords(target, clients.find(({ name }) => name === target.client)?.workload),
+    ],
     ['Options', ({ mount }) => mount?.options.replaceAll(',', ', ')],
   ]);
 }
@@ -80,9 +84,9 @@ function databaseFacts({ answering, hosts }: DatabaseServers): [string, Text][] 
   ];
 }
 
-function storageInWords({ mount, table: name }: Measurement['targets'][number]): string {
+function storageInWords({ mount, table: name }: Measurement['targets'][number], workload = ''): string {
   if (mount !== undefined) return `${mount.type} from ${mount.source}`;
-  return name === undefined ? 'lab writes no data' : `the table ${name}`;
+  return name === undefined ? 'lab writes no data' : `the ${containerOf(workload)} ${name}`;
 }
 
 function faultInWords(command: FaultCommand | null): Text {

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import type { Machine } from '../../../lab/machines/machine.ts';
 import { activeAmong } from '../../../lab/own-vagrant/targets/active-server.ts';
+import type { OnClient } from '../../../lab/real-cluster/clients/usage.ts';
 import { checkedTarget } from '../../../lab/own-vagrant/targets/inside-project.ts';
 import { proposalOf, proposedTargets } from '../../../lab/own-vagrant/targets/propose.ts';
 import { ensureMachinesExist, serversOf, targetsOf } from '../../../lab/own-vagrant/targets/roles.ts';
@@ -124,6 +125,19 @@ describe('a target of a Vagrant project', () => {
     it(`is accepted: ${text}`, async () => {
       expect((await check(text)).writesData).to.equal(true);
     });
+
+  it('is refused if its Sentinel names a server outside', async () => {
+    const target = await check('app:redis+sentinel://192.168.56.11/shop');
+    const commands: string[] = [];
+    const exec = (command: string) => {
+      commands.push(command);
+      return Promise.resolve({ status: 0, stdout: 'lab-endpoint 203.0.113.5 6379\n', stderr: '' });
+    };
+    const client = { machine: { exec }, ensureAllowed: target.ensureInside } as unknown as OnClient;
+    const { message } = await failureOf(target.prepare(client, new AbortController().signal));
+    expect(message).to.include('no machine of the project has the address 203.0.113.5');
+    expect(commands).to.have.length(1);
+  });
 
   it('is refused if this host would not reach a machine at its address', async () => {
     const refusalOf = async (address: string, holders: number) => {

@@ -26,6 +26,8 @@ describe('the targets of a measurement', () => {
     'postgres://app@db1:5433,[::1]/app?passfile=/etc/pgpass': { writesData: true },
     'postgresql://db:5432/app?user=app@server': { writesData: true },
     'postgres:///app?service=shop': { reach: { doubt: 'its service may name any host' } },
+    'redis://app@a,[::1]:7000/3': { writesData: true },
+    'web1:redis+sentinel://a,b:5000/my-master/3': { destination: 'web1', writesData: true },
     'web1:': { reach: { isOwnClient: true }, client: 'web1', text: 'your client on web1' },
   };
   for (const [text, expected] of Object.entries(forms))
@@ -57,6 +59,13 @@ describe('the targets of a measurement', () => {
     'tcp://[example]:80': 'is not an address',
     'tcp://192.0.2.1:80/path': 'is not an address',
     'http://a,b/': 'is not an address',
+    'redis://a/shop': 'is not an address',
+    'redis://a?db=1': 'is not an address',
+    'redis+sentinel://a': 'is not an address',
+    'rediss://a': 'is not an address',
+    'redis://:s3cret@a': 'a URL has a password',
+    'redis+sentinel://app:s3cret@a/shop': 'a URL has a password',
+    [`redis://${Array.from({ length: 13 }, (_, n) => `a${n}`).join()}`]: 'lab takes at most 12',
     'http://example.org/a b': 'is not an address',
     'ftp://example.org': 'is not an address',
     'postgres://db:port/app': 'is not an address',

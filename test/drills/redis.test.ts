@@ -1,0 +1,121 @@
+import { expect } from 'chai';
+import { redisNeeds } from '../needs.ts';
+import { changesOf, drill, leftoversOf, problemsOf, refusal } from './drill.ts';
+import { inNetwork, ipv4Of, type Network } from './network.ts';
+import { labKeysOn, password, redisOn, sentinelOn, startPair, startRedis, startSentinels } from './redis.ts';
+
+const both = `redis://${ipv4Of(1)},${ipv4Of(2)}`;
+const sentinels = `redis+sentinel://${[1, 2, 3].map(ipv4Of).join()}/shop`;
+
+/** Stops the writes, lets the replica catch up, and returns lab's key. */
+async function pauseWrites({ sh, until }: Network): Promise<string> {
+  const key = await sh(labKeysOn(1));
+  await sh(redisOn(1, 'client pause 120000 write'));
+  await until(`test $(${redisOn(1, `zcard ${key}`)}) = $(${redisOn(2, `zcard ${key}`)})`);
+  return key;
+}
+
+describe('a drill of Redis', () => {
+  it('counts the writes that a replica has lost when Sentinel promotes it', () =>
+    inNetwork(3, redisNeeds, async (network) => {
+      const { sh } = network;
+      await startPair(network, 'replica-read-only no');
+      await startSentinels(network);
+      let processes = '';
+      const { record, text, everything } = await drill(network, [sentinels], async (untilSaid) => {
+        const key = await pauseWrites(network);
+        await sh(redisOn(2, `zremrangebyscore ${key} 5 12`));
+        processes = await sh('cat /proc/[0-9]*/cmdline || true');
+        await untilSaid('local is blocked');
+        await network.powerOff(1);
+        await untilSaid('local works again');
+      });
+      expect(record.clients[0]?.readBacks[0], text).to.deep.include({ lost: 8, missing: [[5, 12]] });
+      expect(problemsOf(record)).to.deep.equal({ 'no-acknowledged-write-lost': 'fail' });
+      expect(text).to.contain(`${ipv4Of(2)} took over from ${ipv4Of(1)}.`);
+      expect(processes + everything).to.not.contain(password);
+      expect(await sh(labKeysOn(2))).to.equal('');
+      expect(leftoversOf(record)).to.match(/^The key lab_measure_\w+ may still be on 192\.0\.2\.1, /);
+    }));
+
+  it('passes a clean switchover, although Sentinel demotes the former primary only later', () =>
+    inNetwork(3, redisNeeds, async (network) => {
+      await startPair(network);
+      await startSentinels(network);
+      const { record, text } = await drill(network, [sentinels], async (untilSaid) => {
+        await pauseWrites(network);
+        await untilSaid('local is blocked');
+        await network.sh(sentinelOn(3, 'sentinel failover shop'));
+        await untilSaid('local works again');
+        await network.sh(redisOn(1, 'client unpause'));
+      });
+      expect(problemsOf(record), text).to.deep.equal({});
+      expect(changesOf(record)).to.deep.equal(['takeover']);
+      expect(record.measurement?.targets[0]?.database?.hosts).to.deep.equal([
+        { host: ipv4Of(1), before: 'primary', after: 'read-only' },
+        { host: ipv4Of(2), before: 'read-only', after: 'primary' },
+      ]);
+      expect(await network.sh(labKeysOn(2))).to.equal('');
+    }));
+
+  it('fails if two primaries are left, and drops its key on neither', () =>
+    inNetwork(2, redisNeeds, async (network) => {
+      await startPair(network);
+      const { record, text } = await drill(network, [both], async () => {
+        await network.sh(redisOn(2, 'replicaof no one'));
+      });
+      expect(problemsOf(record), text).to.deep.include({ 'one-primary': 'fail' });
+      expect(leftoversOf(record)).to.contain('lab cannot prove that this is the only primary');
+      expect(await refusal(network, both)).to.contain('are writable primaries');
+    }));
+
+  it('counts every write as lost if the primary restarts without its data [long]', () =>
+    inNetwork(2, redisNeeds, async (network) => {
+      await startPair(network);
+      let written = 0;
+      const { record, text } = await drill(network, [both], async (untilSaid) => {
+        written = Number(await network.sh(redisOn(1, `zcard ${await pauseWrites(network)}`))) - 1;
+        await untilSaid('local is blocked');
+        await network.signal(1, 'KILL');
+        await startRedis(network, 1);
+        await untilSaid('local works again');
+      });
+      expect(record.clients[0]?.lost, text).to.equal(written);
+      expect(changesOf(record)).to.deep.equal(['restart']);
+    }));
+
+  it('never writes to a former primary that has returned [long]', () =>
+    inNetwork(2, redisNeeds, async (network) => {
+      await startPair(network);
+      const { record, text } = await drill(network, [both], async (untilSaid) => {
+        await pauseWrites(network);
+        await untilSaid('local is blocked');
+        await network.signal(1, 'KILL');
+        await network.sh(redisOn(2, 'replicaof no one'));
+        await untilSaid('local works again');
+        await startRedis(network, 1);
+        await network.signal(2, 'KILL');
+        await network.until(`${redisOn(1, 'info commandstats')} | grep -q cmdstat_zcard`);
+      });
+      expect(record.clients[0]?.errors, text).to.have.property('EUNPROVEN');
+      expect(await network.sh(redisOn(1, 'info commandstats'))).to.not.contain('zadd');
+    }));
+
+  it('says why it does not begin', () =>
+    inNetwork(3, redisNeeds, async (network) => {
+      await startPair(network, 'replica-read-only no');
+      await startSentinels(network);
+      await network.sh(redisOn(1, `acl setuser reader on '>${password}' '~*' +@read +info`));
+      const reasons = {
+        [`redis://${ipv4Of(2)}`]: 'the server accepts writes, but replicates from another one',
+        [`redis://reader@${ipv4Of(1)}`]: 'allow the user ~lab_measure_* +info',
+        [`redis+sentinel://${ipv4Of(1)}/other`]: 'knows no primary other',
+        [`redis+sentinel://${ipv4Of(1)}:9/shop`]: 'Connection refused',
+      };
+      for (const [url, reason] of Object.entries(reasons))
+        expect(await refusal(network, url)).to.contain(reason);
+      await network.sh('echo password=wrong >.redis-passwords');
+      expect(await refusal(network, both)).to.contain('its password in ~/.redis-passwords');
+      expect(await network.sh(`${labKeysOn(1)}; ${labKeysOn(2)}`)).to.match(/^\s*$/);
+    }));
+});
