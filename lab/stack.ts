@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import type { FaultTargets } from './stack/fault-targets.ts';
 import type { Plan, PlanStep, SettingValue } from './stack/plans/plan.ts';
 import type { Platform } from './machines/platforms/platform.ts';
-import type { Timing } from './stack/prediction.ts';
+import type { Timing } from './stack/timing.ts';
 import type { Workload, WriterData } from './probe.ts';
 import type { Capability, Lab } from './provider.ts';
 import type { Phase, FinalState, Window } from './results/record.ts';
@@ -314,7 +314,7 @@ interface StackTimers {
    */
   phases(takeover: Takeover, settings: Settings): PhaseMarker[];
   budget(takeover: Takeover, settings: Settings): Budget;
-  /** Returns the timers of a takeover. `lab` predicts the shortest and the expected stall from them. */
+  /** Returns the timers of a takeover. The shortest possible stall follows from them. */
   timing(takeover: Takeover, settings: Settings): Timing;
   /** Returns how long `lab` waits for the cluster. */
   timeouts(settings: Settings): Timeouts;

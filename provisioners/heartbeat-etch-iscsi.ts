@@ -67,9 +67,7 @@ function cluster(values: Settings): ClusterModel {
   return {
     // With iscsi.ha=off, clients wait until the failed server returns, so heartbeat's timers cannot predict
     // the stall. `termsOf` keeps the timers in the stall budget, but hides them from the prediction.
-    manager: ha
-      ? manager
-      : { ...manager, delays: (...args) => termsOf(manager.delays(...args)), timerSettings: [] },
+    manager: ha ? manager : { ...manager, delays: (...args) => termsOf(manager.delays(...args)) },
     volumes: [volumeOf(layout, 'cluster', values)],
     services: [
       {

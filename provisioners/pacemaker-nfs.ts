@@ -54,7 +54,6 @@ function cluster(values: Settings): ClusterModel {
       monitors: { intervalSeconds: 20, timeoutSeconds: 90 },
       failureTimeouts: [600],
       joinDelaySeconds: bootDelayOf(values),
-      timerSettings: ['fencing.delay'],
     }),
     volumes: [volumeOf(layout, 'crossover', values)],
     services: [

@@ -44,7 +44,7 @@ export const Phase = z.strictObject({
 });
 export type Phase = z.infer<typeof Phase>;
 
-/** The expected stall, from the settings and earlier runs. It uses nothing that this run measured. */
+/** The shortest stall, from the settings. Only older records also have a range, from earlier runs. */
 export const Prediction = z.strictObject({
   /** The shortest stall that the timers allow. */
   floorSeconds: z.number().nonnegative(),

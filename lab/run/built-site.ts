@@ -1,5 +1,4 @@
 import type { Lab } from '../provider.ts';
-import type { RunRecord } from '../results/record.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { saltTokens } from '../util/ids/lab-token.ts';
 import type { Progress } from '../util/progress.ts';
@@ -16,8 +15,6 @@ import { delayFirstFault, drawFaultDelay, type Repeat } from './stage/fault-dela
 import { openStage, type BuiltStage } from './stage/stage.ts';
 
 export interface BuiltOptions {
-  /** Earlier runs, to predict the stalls of this one. Runs that are not comparable are ignored. */
-  earlier?: readonly RunRecord[];
   /** Delays the first fault by a random time. */
   repeat?: Repeat;
   /** Ends the run with its first window. Nothing is read back, so the run measures only that stall. */
@@ -44,7 +41,7 @@ export interface RestoredLab {
 export async function builtSite(
   { spec, lab, healthy, captureFolder, onStart }: RestoredLab,
   scenario: Scenario,
-  { earlier = [], repeat, isTrial = false, freezeAs, clients, progress, signal }: BuiltOptions,
+  { repeat, isTrial = false, freezeAs, clients, progress, signal }: BuiltOptions,
 ): Promise<Site<Stage>> {
   saltTokens(spec.snapshot?.name);
   const journal = startJournal();
@@ -102,7 +99,6 @@ export async function builtSite(
         ...readings,
         ...measured,
         blow: faultDelay,
-        earlier,
         inspections: { healthy: healthy?.inspection ?? null, outages },
         hostFacts: session.readHostFacts(),
         stage: played?.result ?? { windows: [], faults: [], expectedActive: '' },

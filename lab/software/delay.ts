@@ -1,10 +1,10 @@
 import type { PhaseName } from '../results/phases.ts';
 import type { Budget } from '../stack.ts';
-import type { Timing } from '../stack/prediction.ts';
+import type { Timing } from '../stack/timing.ts';
 
 /**
  * Either a timer, or an allowance: a fixed time granted for work such as running scripts. Only the budget
- * uses allowances; the prediction takes the duration of such work from earlier runs.
+ * uses allowances.
  */
 export type Delay = Timer | Budget['terms'][number];
 

@@ -12,7 +12,6 @@ import type {
   Waits,
 } from '../../lab/stack.ts';
 import type { FaultTargets, Daemon } from '../../lab/stack/fault-targets.ts';
-import type { Timing } from '../../lab/stack/prediction.ts';
 import type { Delay } from '../../lab/software/delay.ts';
 
 /**
@@ -79,12 +78,10 @@ export interface Manager extends ManagerFacts {
   /** The phases of a takeover until the service starts. */
   phases(takeover: Takeover): PhaseMarker[];
   /**
-   * Returns the delays of a takeover, for both the budget and the prediction.
+   * Returns the delays of a takeover, for the budget and the shortest stall.
    * @param startPhases the names of the phases in which the service starts
    */
   delays(takeover: Takeover, startPhases: readonly string[]): Delay[];
-  /** The settings that affect a stall through the timers in `delays`. */
-  timerSettings: Timing['settings'];
 }
 
 /** A DRBD device. */
@@ -176,11 +173,8 @@ export interface Clients {
    * `outageSeconds`.
    */
   terms(outageSeconds: number, takeover: Takeover): Budget['terms'];
-  /**
-   * Describes the clients' delay for predicting a stall, e.g. whether it grows with the outage. `terms` gives
-   * its maximum.
-   */
-  timing(takeover: Takeover): Omit<Timing['clients'], 'mostSeconds'>;
+  /** Like `terms`, if features such as portblock work; absent if there are none. */
+  expectedSeconds?: (outageSeconds: number, takeover: Takeover) => number;
   monitors?: (client: string) => Monitor[];
   health: HealthCheck;
   /** Returns a command that reconnects a client to the service after the client has rebooted. */

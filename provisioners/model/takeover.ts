@@ -1,6 +1,6 @@
 import { phases } from '../../lab/results/phases.ts';
 import type { Budget, Timeouts, PhaseMarker, Takeover, Waits } from '../../lab/stack.ts';
-import type { Timing } from '../../lab/stack/prediction.ts';
+import type { Timing } from '../../lab/stack/timing.ts';
 import { budgetOf, termsOf } from './budget.ts';
 import type { ClusterModel } from './cluster-model.ts';
 import { drbdSilenceMs } from '../../lab/software/drbd/timers.ts';
@@ -49,11 +49,13 @@ export function takeoverTiming(
 ): Timing {
   const delays = manager.delays(takeover, []).filter((delay) => 'phase' in delay);
   const timers = Object.keys(phases).flatMap((name) => delays.filter(({ phase }) => phase === name));
-  const maxResumeSeconds = (outageSeconds: number): number => sum(clients.terms(outageSeconds, takeover));
+  const mostSeconds = (outageSeconds: number): number => sum(clients.terms(outageSeconds, takeover));
   return {
     timers: timers.map(({ phase, allowed, ...timer }) => timer),
-    settings: manager.timerSettings,
-    clients: { ...clients.timing(takeover), mostSeconds: maxResumeSeconds },
+    clients: {
+      mostSeconds,
+      expectedSeconds: (seconds) => clients.expectedSeconds?.(seconds, takeover) ?? mostSeconds(seconds),
+    },
   };
 }
 

@@ -69,15 +69,11 @@ export function firstDifference(
   return group([line(`The events are the same for ${seconds} s, then they differ:`), indented(events)]);
 }
 
-function windowTable({ name, stall, clients, phases, predicted }: WindowComparison): Content {
-  const band = (range: WindowComparison['predicted']['a']): Text =>
-    range === null ? dash : `${range.fromSeconds.toFixed(1)}-${range.toSeconds.toFixed(1)} s`;
-  const hasPrediction = predicted.a !== null || predicted.b !== null;
+function windowTable({ name, stall, clients, phases }: WindowComparison): Content {
   const rows = [
     ['stall', ...pairCells(stall)].map((cell) => strong(cell)),
     ...clients.map((pair) => detailRow(pair.client, pair)),
     ...phases.map(phaseRow),
-    ...(hasPrediction ? [['predicted', band(predicted.a), band(predicted.b)]] : []),
   ];
   return table(name, [name, ...sides, numeric('change'), {}], rows);
 }

@@ -68,7 +68,7 @@ function windowContent({ name, stallSeconds, open, surprising, phases }: WindowS
     paragraphs([
       open > 0 &&
         `${counted(open, 'stall')} had not ended when the run did or when lab stepped in, and would have been longer`,
-      surprising > 0 && `${counted(surprising, 'run')} outside the prediction`,
+      surprising > 0 && `${counted(surprising, 'run')} shorter than the timers allow`,
       stallSeconds.count === 1 && 'Only one run: use --repeat to see the spread.',
     ]),
   ];

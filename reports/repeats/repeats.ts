@@ -27,7 +27,7 @@ export interface WindowSummary {
   stallSeconds: Distribution | null;
   /** The number of stalls that had not ended by the end of their window. */
   open: number;
-  /** The number of runs whose stall was outside the prediction. */
+  /** The number of runs whose stall was shorter than the timers allow. */
   surprising: number;
   phases: PhaseSummary[];
 }

@@ -4,9 +4,6 @@ import { roundSeconds } from '../shared/figures.ts';
 import { h, type Html } from '../shared/html.ts';
 import type { Sweep, SweptCell, SweptWindow } from './sweep.ts';
 
-/** Half the width of the bar that shows a predicted range. */
-const halfBar = 11;
-
 interface Point {
   cell: SweptCell;
   window: SweptWindow;
@@ -15,7 +12,7 @@ interface Point {
 }
 
 /**
- * Plots runs, medians and predictions against one setting, with a chart for each combination of the other
+ * Plots runs, medians and the timers' minimum against one setting, with a chart for each combination of the other
  * settings.
  */
 export function sweepCharts(sweep: Sweep, window: string): Html[] {
@@ -46,8 +43,6 @@ function topOf(points: readonly Point[]): number {
   const seconds = points.flatMap(({ window }) => [
     ...window.measured.map((each) => each.seconds),
     window.predicted?.floorSeconds ?? 0,
-    window.predicted?.expectedSeconds ?? 0,
-    window.predicted?.band?.toSeconds ?? 0,
   ]);
   return 1.05 * Math.max(1, ...seconds);
 }
@@ -80,13 +75,7 @@ function chart(
   )}</div>
 <div class="plot"><svg role="img" aria-label="${screenReaderText(setting, points)}" viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none">
 <path class="grid" d="${levels.map((seconds) => `M0 ${y(seconds)}H${chartWidth}`).join('')}"/>
-${points.map(({ x: at, window }) => {
-  const band = window.predicted?.band ?? null;
-  if (band === null) return null;
-  return h`<rect class="band" x="${(at * chartWidth - halfBar).toFixed(1)}" y="${y(band.toSeconds)}" width="${2 * halfBar}" height="${(((band.toSeconds - band.fromSeconds) / top) * chartHeight).toFixed(2)}"/>`;
-})}
 <path class="floor" d="${line(({ window }) => window.predicted?.floorSeconds)}"/>
-<path class="expected" d="${line(({ window }) => window.predicted?.expectedSeconds)}"/>
 <path class="median" d="${line(({ window }) => window.distribution?.median)}"/>
 <path class="dots" d="${dots(false)}"/>
 <path class="errors" d="${dots(true)}"/></svg></div></div>
@@ -96,26 +85,22 @@ ${valueAxis(values)}<p class="note axis-name">${setting}</p></figure>`;
 function screenReaderText(setting: string, points: readonly Point[]): string {
   return points
     .map(({ cell, window }) => {
-      const { distribution, predicted } = window;
+      const { distribution } = window;
       const measured =
         distribution === null
           ? 'nothing measured'
           : `median ${shortSeconds(distribution.median)}, worst ${shortSeconds(distribution.worst)} of ${distribution.count}`;
-      const expected = predicted?.expectedSeconds ?? null;
-      return `${setting} ${String(cell.at[setting] ?? '')}: ${measured}${expected === null ? '' : `, predicted ${shortSeconds(expected)}`}`;
+      return `${setting} ${String(cell.at[setting] ?? '')}: ${measured}`;
     })
     .join('; ');
 }
 
 export const chartLegend: Html = h`<ul class="marks"><li><i class="mark dot"></i> run</li><li><i class="mark failed"></i> failed run</li>
-<li><i class="mark median"></i> median</li><li><i class="mark expected"></i> prediction before the first run</li>
-<li><i class="mark band"></i> predicted range</li><li><i class="mark floor"></i> minimum from timers alone</li></ul>`;
+<li><i class="mark median"></i> median</li><li><i class="mark floor"></i> minimum from timers alone</li></ul>`;
 
 export const sweepStyle = `
 .sweep{margin-top:1rem}
 .sweep .plot{height:16rem}
-.band{fill:var(--accent);fill-opacity:.16}
-svg .expected{stroke:var(--accent);stroke-width:2;stroke-dasharray:7 4}
 svg .floor{stroke:var(--strong);stroke-width:1.5;stroke-dasharray:2 3}
 svg .median{stroke:var(--ink);stroke-width:1.5}
 .sweep .dots{stroke-width:8}
@@ -126,9 +111,7 @@ svg .median{stroke:var(--ink);stroke-width:1.5}
 .mark.dot{width:.55rem;height:.55rem;border-radius:50%;background:var(--dot)}
 .mark.failed{width:.55rem;height:.55rem;background:var(--fail)}
 .mark.median{height:0;border-top:1.5px solid var(--ink)}
-.mark.expected{height:0;border-top:2px dashed var(--accent)}
 .mark.floor{height:0;border-top:1.5px dotted var(--strong)}
-.mark.band{background:var(--accent);opacity:.3}
 .run{color:var(--accent);white-space:nowrap;margin-right:.4rem}
 .run.fail{color:var(--fail)}
 .run.unknown{color:var(--unknown)}

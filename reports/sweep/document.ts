@@ -9,7 +9,6 @@ import { terminalText } from '../document/terminal.ts';
 import type { Layout } from '../document/terminal/text.ts';
 import { dash, fileLink, joined, strong, tag, titleCase, unwrapped } from '../document/text.ts';
 import { seriesTitle } from '../repeats/document.ts';
-import { isUnexpected } from '../run/explain/prediction.ts';
 import { chartLegend, sweepCharts, sweepStyle } from './chart.ts';
 import { axisColumns, differingPhases } from './differing-phases.ts';
 import { sweepTitle, type Sweep, type SweptCell, type SweptWindow } from './sweep.ts';
@@ -92,20 +91,13 @@ const columns: readonly ColumnOf<Combination>[] = [
       isOpen || distribution?.count === 1 ? dash : secondsOrDash(distribution?.spread),
   ],
   [numeric(titleCase('timers alone')), ({ predicted }) => secondsOrDash(predicted?.floorSeconds)],
-  [numeric(titleCase('predicted')), ({ predicted }) => secondsOrDash(predicted?.expectedSeconds)],
-  [numeric(titleCase('predicted range')), predictedRange],
   [{ align: 'right', only: 'terminal' }, surprises],
   [{ head: 'Runs', only: 'page' }, runLinks],
 ];
 
-function predictedRange({ predicted }: Combination): Text {
-  const band = predicted?.band;
-  return band ? `${band.fromSeconds.toFixed(0)}-${band.toSeconds.toFixed(0)} s` : dash;
-}
-
 function surprises({ measured = [] }: Combination): Text {
-  const { length } = measured.filter(({ standing }) => isUnexpected(standing));
-  return length > 0 && `${length} of ${measured.length} outside prediction`;
+  const { length } = measured.filter(({ standing }) => standing === 'below the floor');
+  return length > 0 && `${length} of ${measured.length} shorter than the timers`;
 }
 
 function runLinks({ runs, measured = [] }: Combination): Text {
@@ -113,7 +105,7 @@ function runLinks({ runs, measured = [] }: Combination): Text {
     const standing = measured.find((each) => each.id === id)?.standing;
     return [
       fileLink(`${id}/report.html`, `${count(i + 1)} ${verdict}`, `run ${verdict}`),
-      standing !== undefined && isUnexpected(standing) && [' ', tag(standing)],
+      standing === 'below the floor' && [' ', tag(standing)],
     ];
   });
   return joined(links, ' ');

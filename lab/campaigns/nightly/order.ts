@@ -12,7 +12,7 @@ export interface Task {
 }
 
 export interface CellHistory {
-  /** True if the cell's last run did not pass, lost writes or stalled longer than predicted. */
+  /** True if the cell's last run did not pass, or lost writes. */
   conspicuous: boolean;
   /**
    * Position of the cell's newest run in the history; null if it never ran with these settings on this kind
@@ -21,15 +21,9 @@ export interface CellHistory {
   lastRun: number | null;
 }
 
-/**
- * True for a run that did not pass, lost writes or stalled longer than predicted. The cell of such a run goes
- * first in the next night.
- */
-export function needsAttention(
-  run: Pick<RunSummary, 'verdict' | 'lost' | 'damaged' | 'stallSeconds' | 'predicted'>,
-): boolean {
-  const isSlow = (run.stallSeconds ?? -Infinity) > (run.predicted?.toSeconds ?? Infinity);
-  return run.verdict !== 'pass' || lossOf(run) > 0 || isSlow;
+/** True for a run that did not pass, or lost writes. The cell of such a run goes first in the next night. */
+export function needsAttention(run: Pick<RunSummary, 'verdict' | 'lost' | 'damaged'>): boolean {
+  return run.verdict !== 'pass' || lossOf(run) > 0;
 }
 
 /**

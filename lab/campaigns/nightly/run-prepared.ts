@@ -23,7 +23,6 @@ import { runUnattended, type Runner } from '../workers/runner.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
 import type { AnySpec } from '../../run/cluster/spec.ts';
 import type { Stack } from '../../stack.ts';
-import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Durations } from '../../util/time/step-durations.ts';
 import { messageOf } from '../../util/errors.ts';
 import { durationKeys } from './estimate.ts';
@@ -93,11 +92,8 @@ async function runWith(
         isTemporary: true,
       } as AnySpec;
       const record = await timed(durations, planned, display.progressOf(task), async (progress) => {
-        // The records are read again for each run, because keeping those of all cells would take too much
-        // memory.
-        const earlier = await earlierRuns(out, stack.name, scenario.name, display.note);
         const repeat = { seed: night.seed, run: task.repeat, of: Math.max(task.repeat, cell.repeats) };
-        const options = { outDirectory: out, night: night.id, earlier, repeat, progress, signal: runSignal };
+        const options = { outDirectory: out, night: night.id, repeat, progress, signal: runSignal };
         return await runUnattended(spec, scenario, options, runner);
       });
       return resultOf(record);

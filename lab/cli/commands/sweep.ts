@@ -9,9 +9,8 @@ import { sum } from '../../results/figures.ts';
 import type { LabSpec } from '../../run/cluster/spec.ts';
 import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { axesOf, cellsOf, type Cell } from '../../stack/settings-grid.ts';
-import { earlierRuns } from '../../store/earlier-runs.ts';
 import { openStore } from '../../store/open-store.ts';
-import { newSweepFolder } from '../../store/run-folder.ts';
+import { newSweepFolder, sweepsIn } from '../../store/run-folder.ts';
 import { HostError } from '../../util/errors.ts';
 import { runSweep, type SweepWork } from '../../campaigns/sweep.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
@@ -42,7 +41,7 @@ import type { Runner } from '../../campaigns/workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 import { estimateOf } from '../../campaigns/nightly/estimate.ts';
 import { formatDuration } from '../../util/time/duration.ts';
-import { summaryOf } from '../../results/summarise.ts';
+import type { RunSummary } from '../../results/run-summary.ts';
 import { counted } from '../../util/text/counted.ts';
 import { updateHomePage } from '../results/home-page.ts';
 
@@ -84,7 +83,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 
       const results = resolve(context.cwd, options.out);
       const note = printNote.bind(undefined, context);
-      const earlier = await earlierRuns(results, spec.stack.name, scenario.name, note);
+      const earlier = await earlierRuns(results);
       const runs = cells.length * repeat;
       const jobs = await jobsOf(context, options, spec, runs);
       const { seconds, basis } = estimateTotal(context, spec, scenario.name, cells, repeat, earlier);
@@ -111,11 +110,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           const record = await runUnattended(
             { ...spec, settings: cell.settings, isTemporary: options.keepFailed !== true },
             scenario,
-            { outDirectory: folder, earlier, repeat: timing, progress, signal: context.signal },
+            { outDirectory: folder, repeat: timing, progress, signal: context.signal },
             runner,
           );
           finished[cells.indexOf(cell) * repeat + timing.run - 1] = record;
-          earlier.push(record);
           await (reportWritten = reportWritten.then(() =>
             writeSweepReports(context, results, folder, records(), runs),
           ));
@@ -150,6 +148,13 @@ function labKeyOf(spec: LabSpec, { settings }: Cell): string {
   return JSON.stringify(frozenSettingsOf({ ...spec, settings }));
 }
 
+/** Returns the runs of a results folder, and of the sweeps in it. */
+async function earlierRuns(results: string): Promise<RunSummary[]> {
+  const folders = [results, ...(await sweepsIn(results)).map((name) => join(results, name))];
+  const stores = await Promise.all(folders.map((folder) => openStore(folder).read()));
+  return stores.flatMap(({ runs }) => runs);
+}
+
 /**
  * Estimates the total time of all runs if they run one at a time. `basis` names the source of the estimate.
  */
@@ -159,13 +164,13 @@ function estimateTotal(
   scenario: string,
   cells: readonly Cell[],
   repeat: number,
-  earlier: readonly RunRecord[],
+  earlier: readonly RunSummary[],
 ): { seconds: number; basis: string } {
   const { stack } = spec;
   const known = {
     durations: durationsOf({ cache: cacheFolder(env) }),
     isVirtual: false,
-    runs: earlier.map((record) => summaryOf(record, null)),
+    runs: earlier,
     isFrozen: () => false,
   };
   const estimates = cells.map(({ settings }) =>

@@ -4,8 +4,6 @@ import { isOfProject } from '../../run/cluster/spec.ts';
 import { cameUp } from '../../run/record/came-up.ts';
 import { stopAtEditsFirst } from '../../run/cluster/hand-edits/guard.ts';
 import { down } from '../../run/cluster/life-cycle.ts';
-import { earlierRuns } from '../../store/earlier-runs.ts';
-import type { Scenario } from '../../scenario.ts';
 import { whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
 import { runRepeats, repeatTasks, type RepeatTask } from '../../campaigns/repeats.ts';
@@ -76,27 +74,20 @@ export async function runBatch(
     const isTemporary = stopsAfterwards && options.keepFailed !== true;
     const jobs = await jobsOf(context, options, spec, tasks.length);
     const view = progressOfRuns(context, options, { runs: tasks.length, jobs }, progress);
-    const earlierByScenario = new Map<Scenario, Promise<RunRecord[]>>();
     await withRunner(context, { home: spec.home, inWorkers: jobs > 1, keepsClusters: true, view }, (runner) =>
       runRepeats(tasks, { jobs, signal: context.signal }, async (task) => {
         const { scenario, repeat, title } = task;
-        const reading =
-          earlierByScenario.get(scenario) ?? earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
-        earlierByScenario.set(scenario, reading);
-        const earlier = await reading;
         const { record, directory, each } = await view.step(`scenario ${title}`, (inner) =>
           runner.run({ ...spec, isTemporary }, scenario, {
             outDirectory,
             capture: options.pcap === true,
             keepsFailedStart: options.keep || options.keepFailed === true,
-            earlier,
             ...(repeat && { repeat }),
             progress: inner,
             signal: context.signal,
           }),
         );
         finished.set(task, each?.map((run) => run.record) ?? [record]);
-        earlier.push(record);
         await view.aside(() => reportRun(context, options, record, directory, built?.stack.scripts?.()));
         if (each !== undefined) await view.aside(() => reportEachServer(context, options, each));
         context.signal.throwIfAborted();

@@ -40,6 +40,7 @@ export const NightFinding = z.strictObject({
     'slower',
     'faster',
     'moved',
+    // Only in older reports.
     'outside-prediction',
     'infrastructure',
     'not-run',

@@ -1,6 +1,6 @@
 import { isClientPhase } from '../../results/phases.ts';
 import type { Phase, Window } from '../../results/record.ts';
-import type { Timing } from '../../stack/prediction.ts';
+import type { Timing } from '../../stack/timing.ts';
 import { sum } from '../../results/figures.ts';
 
 /**

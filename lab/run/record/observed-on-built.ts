@@ -17,7 +17,7 @@ import type { StageResult } from '../stage/stage.ts';
 import type { Described, MeasuredWriter, Observed } from './build-record.ts';
 import { identityOfRun } from './identity.ts';
 import { measureWindow } from './measure-window.ts';
-import { predictWindow } from './predict-window.ts';
+import { predictWindow } from './window-timing.ts';
 import { budgetOf, additionalServiceBudget } from './window-budget.ts';
 
 export interface RunMaterial extends Pick<RunRecord, 'final' | 'versions' | 'blow' | 'load' | 'locks'> {
@@ -29,7 +29,6 @@ export interface RunMaterial extends Pick<RunRecord, 'final' | 'versions' | 'blo
   data: readonly WriterData[];
   readBacks: ReadBackResult | null;
   applications?: RunRecord['applications'];
-  earlier: readonly RunRecord[];
   inspections?: RunRecord['inspections'];
   hostFacts: Record<string, string>;
   stage: StageResult;
@@ -94,7 +93,7 @@ function describe(material: RunMaterial, run: Pick<RunRecord, 'events' | 'durati
  * Adds what only the stack knows about each stall: its prediction, and in virtual time the tighter budget
  * that follows from its phases.
  */
-function withExpectations(facts: RunRecord, { spec, lab, stage, earlier }: RunMaterial): RunRecord {
+function withExpectations(facts: RunRecord, { spec, lab, stage }: RunMaterial): RunRecord {
   const { stack, settings } = spec;
   const windows = withPhases(facts).windows.map((window, n) => {
     const opened = stage.windows[n];
@@ -102,7 +101,7 @@ function withExpectations(facts: RunRecord, { spec, lab, stage, earlier }: RunMa
     return {
       ...window,
       budget: budgetOf(opened, spec, lab.accelerator === 'virtual' ? window.phases : undefined),
-      prediction: predictWindow(opened, { stack, settings, record: facts }, earlier),
+      prediction: predictWindow(opened, stack, settings),
     };
   });
   return { ...facts, windows, phases: windows[0]?.phases ?? [] };

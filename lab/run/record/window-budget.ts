@@ -3,7 +3,7 @@ import { tightBudget } from '../analysis/tight-budget.ts';
 import type { Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Budget, MeasuredService } from '../../stack.ts';
-import { timingOf } from './predict-window.ts';
+import { timingOf } from './window-timing.ts';
 import type { LabSpec } from '../cluster/spec.ts';
 import type { OpenedWindow } from '../stage/stage-windows.ts';
 

@@ -116,7 +116,6 @@ export function detectionTimer(settings: Settings, options: MembershipOptions): 
     name: 'token and consensus',
     phase: 'detect',
     leastSeconds: ms / 1000 - roundSeconds,
-    likelySeconds: ms / 1000 - roundSeconds / 2,
     mostSeconds: ms / 1000,
     from: `token=${token} counts from the last token, which was sent up to ${roundSeconds.toFixed(1)} s before the fault; ${'consensus' in settings ? `consensus=${String(settings['consensus'])} follows` : 'the consensus time is 1.2 times as long'}`,
     allowed: [
@@ -131,7 +130,6 @@ export function voteTimer(voteMs: number): Timer {
     name: 'quorum device',
     phase: 'detect',
     leastSeconds: 0,
-    likelySeconds: voteMs / 6000,
     mostSeconds: voteMs / 1000,
     from: 'sync_timeout: Corosync waits for the quorum device, which must also notice that the server is gone',
   };

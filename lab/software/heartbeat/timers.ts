@@ -17,9 +17,6 @@ function detectionTimer(settings: Settings): Timer {
     name: 'detection',
     phase: 'detect',
     leastSeconds: Math.max(0, deadtime - keepalive),
-    likelySeconds: deadtime - keepalive / 2,
-    // heartbeat can react a little after this timer has expired. Predictions learn that delay from earlier
-    // runs.
     mostSeconds: deadtime,
     from: `deadtime=${deadtime} counts from the last heartbeat, which was sent up to keepalive=${keepalive} before the fault`,
     // The terms that this timer adds to the budget.

@@ -38,7 +38,6 @@ export function detectionTimer(settings: Settings): Timer {
     name: 'advertisements',
     phase: 'detect',
     leastSeconds: (missed - 1) * interval,
-    likelySeconds: missed * interval,
     mostSeconds: (missed + 1) * interval,
     from: `advert_int=${interval}: the standby takes over after ${count} missed advertisements plus a delay based on its priority`,
   };

@@ -1,6 +1,5 @@
 import type { Budget, Takeover, Settings } from '../../stack.ts';
 import { sum } from '../delay.ts';
-import type { Timing } from '../../stack/prediction.ts';
 
 /** The mount options that decide how long an NFS client waits for an unresponsive server (nfs(5)). */
 export interface NfsTimeouts {
@@ -115,31 +114,16 @@ export function nfsClientTerms(
   ].map((term) => ({ ...term, phases }));
 }
 
-/**
- * Returns the longest delay that clients are expected to add to a stall, and whether it grows with the
- * outage.
- */
-export function nfsClientTiming(
+/** Returns the longest delay that clients are expected to add to a stall. */
+export function expectedNfsSeconds(
+  downtimeSeconds: number,
   mount: NfsMount,
   cause: Takeover['cause'],
-): Omit<Timing['clients'], 'mostSeconds'> {
-  const grace =
-    mount.nfs4Times === undefined
-      ? ''
-      : `; it includes the grace period of NFSv4, at most nfs.graceTime=${mount.nfs4Times.graceSeconds}`;
-  return {
-    expectedSeconds: (downtimeSeconds) => {
-      const { resetsTcp = false, graceEndsEarly = false, nfs4Times } = mount;
-      const terms = nfsClientTerms(downtimeSeconds, mount, cause);
-      if (nfs4Times !== undefined && !graceEndsEarly) return sum(terms);
-      return resetsTcp ? refusedSeconds : sum(terms.filter(({ name }) => name !== 'grace'));
-    },
-    grows: cause === 'node-lost',
-    from:
-      cause === 'node-lost'
-        ? `in proportion to the outage, as in earlier runs: TCP doubles the time between retries (RFC 6298, 5.5)${grace}`
-        : `as in earlier runs${grace}`,
-  };
+): number {
+  const { resetsTcp = false, graceEndsEarly = false, nfs4Times } = mount;
+  const terms = nfsClientTerms(downtimeSeconds, mount, cause);
+  if (nfs4Times !== undefined && !graceEndsEarly) return sum(terms);
+  return resetsTcp ? refusedSeconds : sum(terms.filter(({ name }) => name !== 'grace'));
 }
 
 const afterClose = {

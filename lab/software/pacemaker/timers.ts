@@ -45,7 +45,6 @@ const promotionRetry: Timer = {
   name: 'another try',
   phase: 'promote',
   leastSeconds: 0,
-  likelySeconds: 0.5,
   mostSeconds: 1,
   from: 'the resource agent repeats a refused promotion after a second',
 };
@@ -98,7 +97,6 @@ export function fencingTimer({ setting, seconds, isRandom = false, ofDevice }: F
     name: 'fencing delay',
     phase: 'fence',
     leastSeconds: isRandom ? 0 : seconds,
-    likelySeconds: isRandom ? seconds / 2 : seconds,
     mostSeconds: seconds,
     from: `${setting}=${seconds}: ${ofDevice?.why ?? 'the standby waits this long before it fences the active server'}`,
   };

@@ -57,6 +57,6 @@ export function serialLineTimers(settings: Settings, baud: number): Timer[] {
   if (!hasSerialLine(settings)) return [];
   const seconds = transitSeconds(baud);
   const reason = `a heartbeat of about 200 bytes takes this long at ${baud} baud`;
-  const times = { leastSeconds: 0, likelySeconds: seconds, mostSeconds: seconds };
+  const times = { leastSeconds: 0, mostSeconds: seconds };
   return [{ name: 'serial line', phase: 'detect', ...times, from: reason }];
 }

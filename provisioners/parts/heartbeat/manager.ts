@@ -69,7 +69,6 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
       ...takeoverDelays(takeover, settings, options, starts),
       ...(takeover.cause === 'node-lost' ? serialLineTimers(settings, options.baud ?? defaultBaud) : []),
     ],
-    timerSettings: ['deadtime', 'keepalive', 'warntime', 'initdead'],
   };
 }
 

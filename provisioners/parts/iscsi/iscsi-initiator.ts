@@ -136,7 +136,7 @@ export function initiatorBehaviour(
   settings: Settings,
   directory: string,
   shorten = fasterReconnect(initiatorTimes(settings)),
-): Pick<Clients, 'workload' | 'phases' | 'terms' | 'timing' | 'monitors'> {
+): Pick<Clients, 'workload' | 'phases' | 'terms' | 'monitors'> {
   const times = initiatorTimes(settings);
   const { noopInterval, noopTimeout, loginTimeout } = times;
   const governedBy = `iscsi.noopInterval=${noopInterval}, iscsi.noopTimeout=${noopTimeout}, iscsi.loginTimeout=${loginTimeout}`;
@@ -145,13 +145,6 @@ export function initiatorBehaviour(
     phases: () => [phase('reconnect', { governedBy, shorten })],
     terms: (downtimeSeconds, { emulated }) => initiatorTerms(downtimeSeconds, times, emulated),
     // With pings, the time to reconnect does not depend on the length of the outage.
-    timing: () => ({
-      grows: noopInterval === 0,
-      from:
-        noopInterval === 0
-          ? 'in proportion to the outage, as in earlier runs: without pings the client depends on TCP retries (RFC 6298, 5.5)'
-          : `as in earlier runs: a login without a response is repeated after loginTimeout=${loginTimeout}`,
-    }),
     monitors: (client) => [
       ...clientKernelLog(client),
       followLogs(client, ['/var/log/syslog'], parseInitiatorLine),

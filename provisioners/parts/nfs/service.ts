@@ -12,7 +12,7 @@ import { gracePhases } from './nfs-grace.ts';
 import {
   nfsTimeouts,
   nfsClientTerms,
-  nfsClientTiming,
+  expectedNfsSeconds,
   resetByServer,
   type NfsTimes,
   type NfsMount,
@@ -100,7 +100,7 @@ export function nfsClients(mountPoint: string, recordsFolder: string, setup: Nfs
       return setup.nfs4Times === undefined ? [reconnect] : gracePhases(server, setup.nfs4Times, reconnect);
     },
     terms: (downtimeSeconds, { cause }) => nfsClientTerms(downtimeSeconds, setup, cause),
-    timing: ({ cause }) => nfsClientTiming(setup, cause),
+    expectedSeconds: (outageSeconds, { cause }) => expectedNfsSeconds(outageSeconds, setup, cause),
     monitors: clientKernelLog,
     health: async (lab, { thorough, signal }) => {
       if (!thorough) return [];

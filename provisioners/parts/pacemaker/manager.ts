@@ -31,8 +31,6 @@ export interface PacemakerOptions extends WaitOptions {
   failsBack?: boolean;
   /** Returns the failure-timeout of one resource, or 0. Needed only if the resources differ. */
   failureTimeoutOf?: (resource: string) => number;
-  /** The settings, besides `token`, that the prediction of a stall takes into account. */
-  timerSettings?: readonly string[];
   /** Returns Pacemaker's name for a server. */
   memberOf?: (server: string) => string;
 }
@@ -96,7 +94,6 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
     waits: waitsOf(settings, options),
     phases: (takeover) => firstPhases(takeover, settings, options),
     delays: (takeover, starts) => takeoverDelays(takeover, settings, options, starts),
-    timerSettings: ['token', ...(options.timerSettings ?? [])],
   };
 }
 

@@ -57,10 +57,7 @@ export function httpRequest(
  * Describes clients that abandon a request after a timeout and send the next one. `setting` names that
  * timeout.
  */
-export function clientsWithTimeout(
-  settings: Settings,
-  setting: string,
-): Pick<Clients, 'phases' | 'terms' | 'timing'> {
+export function clientsWithTimeout(settings: Settings, setting: string): Pick<Clients, 'phases' | 'terms'> {
   const seconds = numberSetting(settings, setting);
   const governedBy = `${setting}=${seconds}`;
   const advice = {
@@ -72,7 +69,6 @@ export function clientsWithTimeout(
   return {
     phases: () => [phase('reconnect', { governedBy, shorten: [advice] })],
     terms: () => [{ name: 'timeout of the clients', seconds, from, phases: ['reconnect'] }],
-    timing: () => ({ grows: false, from: `as in earlier runs, at most ${governedBy}` }),
   };
 }
 

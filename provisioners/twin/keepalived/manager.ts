@@ -194,6 +194,5 @@ function modelOf(layout: Layout, settings: Settings): Manager {
         phases: [...starts],
       },
     ],
-    timerSettings: ['advert_int'],
   };
 }

@@ -105,7 +105,6 @@ function designOf(layout: Layout): ManagerDesign {
         failureTimeouts: timesOf(settings, /\.failure-timeout$/),
         failureTimeoutOf: (id) => failureTimeoutOf(layout, id),
         joinDelaySeconds: dcDeadtimeSeconds,
-        timerSettings: 'consensus' in settings ? ['consensus'] : [],
         memberOf,
       });
       const afterBanMs = Math.max(0, ...base.waits.retryMs.resource.filter((ms) => ms <= longestBanMs));

@@ -83,7 +83,7 @@ export function sambaClientSetup(layout: Layout, clients: Client[]): ClientSetup
  * Describes how SMB clients reconnect: at their next TCP retransmission or SMB echo
  * (fs/smb/client/connect.c).
  */
-function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | 'timing'> {
+function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms'> {
   const governedBy = `smb.echoInterval=${echoSeconds}`;
   return {
     phases: () => [phase('reconnect', { governedBy: `${governedBy}, and TCP backoff`, timer: 'retry' })],
@@ -101,6 +101,5 @@ function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | '
         phases: ['reconnect'],
       },
     ],
-    timing: () => ({ grows: true, from: 'in proportion to the outage, as in earlier runs' }),
   };
 }

@@ -15,15 +15,13 @@ export function explainsTakeovers(stack: Stack, values: Settings): void {
 }
 
 function predictsWithinItsBudget(stack: Stack, takeover: Takeover, values: Settings): void {
-  const { timers, clients, settings } = stack.timing(takeover, values);
-  for (const { name, from, leastSeconds, likelySeconds, mostSeconds } of timers) {
-    expect(leastSeconds, name).to.be.within(0, likelySeconds);
-    expect(likelySeconds, name).to.be.at.most(mostSeconds);
+  const { timers, clients } = stack.timing(takeover, values);
+  for (const { name, from, leastSeconds, mostSeconds } of timers) {
+    expect(leastSeconds, name).to.be.within(0, mostSeconds);
     expect(from, name).to.have.length.above(10);
   }
   const most = timers.reduce((total, timer) => total + timer.mostSeconds, 0);
   expect(most + clients.mostSeconds(most)).to.be.at.most(stack.budget(takeover, values).seconds);
-  expect(Object.keys(values)).to.include.members([...settings]);
   if (takeover.cause === 'planned') expect(timers).to.be.empty;
 }
 

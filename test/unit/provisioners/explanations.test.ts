@@ -124,20 +124,19 @@ describe('timers of a takeover', () => {
       [heartbeatEtchApache, 9600],
     ] as const) {
       const line = timingOf(stack, media).timers.find(({ name }) => name === 'serial line');
-      expect(line).to.deep.include({ leastSeconds: 0, likelySeconds: 2000 / baud, mostSeconds: 2000 / baud });
+      expect(line).to.deep.include({ leastSeconds: 0, mostSeconds: 2000 / baud });
     }
   });
 
-  it('have no fencing, whose time is learned, and from runs that fence alone', () => {
-    const { timers, settings: learned } = timingOf(pacemakerCentos7, { fencing: 'host' });
+  it('have no fencing, whose time depends on the device', () => {
+    const { timers } = timingOf(pacemakerCentos7, { fencing: 'host' });
     expect(timers).to.deep.equal(timingOf(pacemakerCentos7).timers);
-    expect(learned).to.deep.equal(['token']);
   });
 
   it('are those of heartbeat before virtual machines and targets too', () => {
     for (const stack of [heartbeatLennyVm, heartbeatEtchIscsi]) {
       const { timers } = timingOf(stack, { deadtime: '20', keepalive: '2' });
-      expect(timers[0]).to.deep.include({ leastSeconds: 18, likelySeconds: 19, mostSeconds: 20 });
+      expect(timers[0]).to.deep.include({ leastSeconds: 18, mostSeconds: 20 });
       expect(stack.manager(settings(stack, { keepalive: '2' })).heartbeatIntervalMs).to.equal(2000);
     }
   });
@@ -151,19 +150,12 @@ describe('what clients add to a takeover', () => {
   it('has the grace period in it for NFSv4 only', () => {
     const v3 = timingOf(heartbeatSarge).clients;
     const v4 = timingOf(heartbeatSarge, { 'nfs.version': '4.1' }).clients;
-    expect(v3.from).not.to.contain('graceTime');
-    expect(v4.from).to.contain('nfs.graceTime=90');
     // The rest of timeo, 60 s, and 3 s for a refused connection; or 90 s of grace and another try.
     expect(v3.mostSeconds(40)).to.equal(20 + 3);
     expect(v4.mostSeconds(40)).to.equal(90 + 15);
   });
 
-  it('grows with the time away where TCP alone finds out', () => {
-    expect(timingOf(heartbeatSarge).clients.grows).to.equal(true);
-    expect(timingOf(heartbeatLennyVm).clients.grows).to.equal(false);
-    expect(timingOf(heartbeatEtchIscsi).clients.grows).to.equal(false);
-    const silent = { 'iscsi.noopInterval': '0', 'iscsi.noopTimeout': '0' };
-    expect(timingOf(heartbeatEtchIscsi, silent).clients.grows).to.equal(true);
+  it('is at most the timeout of a web client', () => {
     expect(timingOf(heartbeatLennyVm, { 'http.timeoutSeconds': '7' }).clients.mostSeconds(1000)).to.equal(7);
   });
 });

@@ -12,13 +12,7 @@ import {
   type CellFigures,
   type NightRuns,
 } from './night-figures.ts';
-import {
-  infrastructureNotices,
-  newErrors,
-  newlyUnknownChecks,
-  notRun,
-  outsidePrediction,
-} from './other-findings.ts';
+import { infrastructureNotices, newErrors, newlyUnknownChecks, notRun } from './other-findings.ts';
 import { verdictSentence } from './sentence.ts';
 import { driftFindings, virtualTimeFindings, stallFindings } from './stall-findings.ts';
 import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
@@ -84,7 +78,6 @@ function judgeCell(figures: CellFigures, significance: Significance, input: Judg
     ...fewerFailures(figures, maxPValue, rules),
     ...newErrors(figures, rules),
     ...stalls.findings.map((finding) => downgradeIfCausedByLab(finding, onlyChangeOfLab(suspects))),
-    ...outsidePrediction(figures),
     ...infrastructureNotices(figures),
     ...notRun(figures, night),
   ];

@@ -3,7 +3,6 @@ import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Night } from '../../../results/nights/night.ts';
 import { idsOf, type CellFigures } from './night-figures.ts';
 import { counted } from '../../../util/text/counted.ts';
-import { secondsText } from './words.ts';
 
 /** Reports client errors that are no known failure, and did not occur in any accepted run. */
 export function newErrors(
@@ -29,21 +28,6 @@ export function newErrors(
       runs: idsOf(affected),
     };
   });
-}
-
-export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
-  const outside = runs.flatMap(({ id, stallSeconds, predicted }) => {
-    if (stallSeconds === null || predicted === null) return [];
-    const { fromSeconds, toSeconds } = predicted;
-    const within = stallSeconds >= fromSeconds && stallSeconds <= toSeconds;
-    return within ? [] : [{ id, stallSeconds, fromSeconds, toSeconds }];
-  });
-  const [first] = outside;
-  if (first === undefined) return [];
-  const message =
-    `${outside.length} of ${counted(runs.length, 'run')} outside the prediction, e.g. ` +
-    `${secondsText(first.stallSeconds)} instead of ${secondsText(first.fromSeconds)} to ${secondsText(first.toSeconds)}`;
-  return [{ kind: 'outside-prediction', weight: 'notice', message, runs: idsOf(outside) }];
 }
 
 /**

@@ -71,19 +71,15 @@ describe('a conspicuous run', () => {
     lost: 0,
     damaged: 0,
     stallSeconds: 20,
-    predicted: { fromSeconds: 10, toSeconds: 30 },
   });
 
-  it('failed, could not be judged, lost something, or stalled for longer than predicted', () => {
+  it('failed, could not be judged, or lost something', () => {
     expect(needsAttention(run)).to.equal(false);
-    expect(needsAttention({ ...run, stallSeconds: 5 })).to.equal(false);
-    expect(needsAttention({ ...run, predicted: null, stallSeconds: 99 })).to.equal(false);
     for (const changes of [
       { verdict: 'fail' as const },
       { verdict: 'unknown' as const },
       { lost: 1 },
       { damaged: 1 },
-      { stallSeconds: 31 },
     ])
       expect(needsAttention({ ...run, ...changes }), JSON.stringify(changes)).to.equal(true);
   });

@@ -11,7 +11,6 @@ import { fourMachines } from '../../../../provisioners/parts/cluster/machines.ts
 import { standbyLossOutage } from '../../../../scenarios/parts/recovery.ts';
 import { fakeStage } from '../../../fakes/stage.ts';
 import { programNames } from '../../../fixtures/unknown-programs.ts';
-import { timingOf } from '../../../../lab/run/record/predict-window.ts';
 
 const address = '192.168.0.174';
 const run = (command: string) => (node: string) => ({ node, title: command, command });
@@ -46,7 +45,6 @@ const model: ClusterModel = {
     },
     phases: () => [],
     delays: () => [{ name: 'ttl', seconds: 40, from: 'ttl=30 and loop_wait=10', phases: ['detect'] }],
-    timerSettings: [],
   },
   volumes: [],
   services: [
@@ -75,7 +73,6 @@ const model: ClusterModel = {
         },
         phases: () => [],
         terms: () => [],
-        timing: () => ({ grows: false, from: 'the clients connect again at once' }),
         health: () => Promise.resolve([]),
       },
     },
@@ -132,11 +129,6 @@ describe('a stack with an unknown manager and replication', () => {
       (await stack.redundant(labWithAddressOn('nfs01'))).found,
       ...stack.budget(takeover, {}).terms.map(({ from }) => from),
       ...noTakeoverBudget(outage).terms.map(({ from }) => from),
-      timingOf(
-        { ...outage, name: 'loss', title: 'loss', from: 'nfs01' } as Parameters<typeof timingOf>[0],
-        stack,
-        {},
-      ).clients.from,
       ...stack.monitors(labWithAddressOn(), {}).map(({ command }) => command),
       ...stack.logFiles,
     ];

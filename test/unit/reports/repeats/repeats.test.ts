@@ -81,8 +81,8 @@ describe('repeated runs', () => {
     expect(summaries.map((summary) => summary.runs)).to.deep.equal([['a'], ['b'], ['c']]);
   });
 
-  it('count the runs outside the prediction', () => {
-    const [summary] = summariseRepeats([predicted('a', 60), predicted('b', 30)]);
+  it('count the runs that are shorter than the timers allow', () => {
+    const [summary] = summariseRepeats([predicted('a', 2), predicted('b', 30)]);
     expect(summary?.seeds).to.deep.equal([7]);
     expect(summary?.windows[0]?.surprising).to.equal(1);
   });

@@ -186,26 +186,19 @@ describe('a stall and its prediction', () => {
   const [closed] = exampleRecord().windows;
   const [open] = recordWithOpenStall().windows;
 
-  for (const [stallSeconds, change, standing] of [
-    [28.4, {}, 'within the band'],
-    [45, {}, 'above the band'],
-    [15, {}, 'below the band'],
-    [7, {}, 'below the floor'],
-    [28.4, { band: null, expectedSeconds: null }, 'not predicted'],
-    [7, { band: null, expectedSeconds: null }, 'below the floor'],
-    [null, {}, 'not predicted'],
+  for (const [stallSeconds, standing] of [
+    [45, 'not predicted'],
+    [7, 'below the floor'],
+    [null, 'not predicted'],
   ] as const)
-    it(`${stallSeconds ?? 'no'} s is ${standing}${'band' in change ? ' without a band' : ''}`, () => {
-      const window = { ...closed, stallSeconds, prediction: { ...predicted, ...change } } as Window;
-      expect(standingOf(window)).to.equal(standing);
+    it(`${stallSeconds ?? 'no'} s is ${standing}`, () => {
+      expect(standingOf({ ...closed, stallSeconds, prediction: predicted } as Window)).to.equal(standing);
     });
 
-  it('can only be found too long while the stall is open', () => {
-    const window = { ...open, prediction: predicted } as Window;
+  it('cannot be too short while it is open', () => {
+    const window = { ...open, stallSeconds: 7, prediction: predicted } as Window;
     expect(standingOf(window)).to.equal('open');
     expect(isSurprising(window)).to.equal(false);
-    const short = { ...predicted, band: { fromSeconds: 5, toSeconds: 10 } };
-    expect(standingOf({ ...window, prediction: short })).to.equal('above the band');
   });
 });
 

@@ -8,7 +8,7 @@ import { expectGolden, pageWords } from '../../../golden.ts';
 import { readPage } from '../run/page.ts';
 
 describe('a sweep of records', () => {
-  it('finds what varies, and holds measured against predicted for each value', () => {
+  it('finds what varies, and the stalls of each value', () => {
     const sweep = sweepOf(exampleSweep());
     expect(sweep.axes).to.deep.equal([{ name: 'deadtime', values: [3, 5, 10, 30] }]);
     expect(sweep.constant).not.to.have.property('deadtime');
@@ -17,10 +17,6 @@ describe('a sweep of records', () => {
     const ten = sweep.cells[2];
     expect(ten?.at).to.deep.equal({ deadtime: 10 });
     expect(ten?.windows[0]?.distribution).to.include({ count: 2, worst: 61.2 });
-    expect(ten?.windows[0]?.measured.map((each) => each.standing)).to.deep.equal([
-      'within the band',
-      'above the band',
-    ]);
   });
 
   it('takes the prediction that was made before a value was measured', () => {
@@ -106,7 +102,7 @@ describe('the page of a sweep', () => {
     for (const link of links) expect(link).not.to.match(/^[a-z]+:|^\/\/|\.\./i);
   });
 
-  it('draws each run once, medians, predictions, bands and the floor', () => {
+  it('draws each run once, the medians and the floor', () => {
     const { tags } = page();
     const paths = (className: string): string[] =>
       tags
@@ -116,8 +112,7 @@ describe('the page of a sweep', () => {
     expect(moves(paths('dots')[0])).to.equal(6);
     expect(moves(paths('errors')[0])).to.equal(1);
     expect(paths('median')[0]).to.match(/^M.*(L.*){3}$/);
-    expect(paths('expected')[0]).to.match(/^M[^L]*(L[^L]*){2}$/);
-    expect(tags.filter((tag) => tag.name === 'rect')).to.have.length(3);
+    expect(paths('floor')[0]).to.match(/^M[^L]*(L[^L]*){3}$/);
   });
 
   it('reads like the golden file', () => {

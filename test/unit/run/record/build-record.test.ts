@@ -103,7 +103,6 @@ function material(changes: Partial<RunMaterial> = {}): { material: RunMaterial; 
       blow: null,
       load: null,
       locks: null,
-      earlier: [],
       logs: new Map(),
       hostFacts: { cores: '2' },
       stage: {

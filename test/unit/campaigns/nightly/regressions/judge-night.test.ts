@@ -265,13 +265,6 @@ describe('verdicts, errors and losses', () => {
     expect(cellOf(judged)).to.deep.include({ verdict: 'unknown', now: [] });
     expect(judgeNight(judged).verdict).to.equal('incomplete');
   });
-
-  it('tell runs outside their prediction', () => {
-    const judged = nightWith(oneWith({ predicted: { fromSeconds: 10, toSeconds: 20 } }));
-    expect(finding(judged, 'outside-prediction')).to.deep.include({ weight: 'notice', runs: ['tonight-3'] });
-    const within = nightWith(oneWith({ predicted: { fromSeconds: 10, toSeconds: 40 } }));
-    expect(finding(within, 'outside-prediction')).to.equal(undefined);
-  });
 });
 
 describe('a night that is not whole', () => {
