@@ -2,7 +2,7 @@ import type { Lab } from './provider.ts';
 import type { Sample } from './results/clients/stall.ts';
 
 /** What the clients do while a scenario runs. `lab` has a writer for each kind. */
-export type Workload = FileAppend | HttpPut | SqlInsert | Connect;
+export type Workload = FileAppend | HttpPut | SqlCommit | Connect;
 
 /**
  * Each operation appends a record to the client's own file in `directory`, which must exist on the client.
@@ -46,31 +46,29 @@ export interface HttpPut {
   readEvery: number;
 }
 
-interface Requests {
-  address: string;
-  port: number;
-  /**
-   * Prefix of the key under which an SQL writer stores its rows. It may be empty, and `Connect` does not use
-   * it.
-   */
+/** Commits one row per operation, to a table of the writer's own. */
+export interface SqlCommit {
+  kind: 'sql-commit';
+  /** Empty. */
   directory: string;
   intervalMs: number;
-  /** An operation that is not answered by then has failed. */
-  timeoutMs: number;
-}
-
-/** Commits one row per operation. */
-export interface SqlInsert extends Requests {
-  kind: 'sql-insert';
-  engine: 'mariadb' | 'postgresql';
+  /** Returns the arguments of commit-writer.pl for the writer with this path. */
+  argumentsFor(path: string): Promise<string[]>;
 }
 
 /**
  * Opens one connection per operation, and writes nothing. With `http`, it waits for the answer to a request.
  */
-export interface Connect extends Requests {
+export interface Connect {
   kind: 'connect';
   http: boolean;
+  address: string;
+  port: number;
+  /** Empty. */
+  directory: string;
+  intervalMs: number;
+  /** An operation that is not answered by then has failed. */
+  timeoutMs: number;
 }
 
 /**

@@ -10,11 +10,10 @@ import * as needs from './needs.ts';
 
 /** The tests start these servers in namespaces, so apt must not start them on the host. */
 const servers = new Map([
-  ['postgres', [...needs.twinWriterNeeds, ...needs.redisNeeds]],
+  ['postgres', [...needs.postgresNeeds, ...needs.redisNeeds]],
   [
     'drills',
     [
-      ...needs.twinWriterNeeds,
       ...needs.patroniNeeds,
       ...needs.pgbouncerNeeds,
       ...needs.mariadbNeeds,

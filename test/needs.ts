@@ -47,11 +47,6 @@ export const keepalivedNeeds = needs({ keepalived: 'keepalived', ip: 'iproute2',
 /** For test:drills. Only PostgreSQL and Redis are used by tests that are not long. */
 const namespaceNeeds = { ip: 'iproute2', unshare: 'util-linux' };
 export const postgresNeeds = needs({ ...namespaceNeeds, pg_ctlcluster: 'postgresql' });
-/** The clients of a twin use Perl's driver. */
-export const twinWriterNeeds = [
-  ...postgresNeeds,
-  ...needs({ '/usr/share/doc/libdbd-pg-perl/copyright': 'libdbd-pg-perl' }),
-];
 export const pgbouncerNeeds = [...postgresNeeds, ...needs({ pgbouncer: 'pgbouncer' })];
 export const patroniNeeds = [
   ...postgresNeeds,

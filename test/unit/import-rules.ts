@@ -51,7 +51,7 @@ export const mayImport: Readonly<Record<string, string>> = {
 
   // implementations of the contracts
   provisioners:
-    'lab/own-cluster/audit lab/own-cluster/patch lab/own-cluster lab/software ' +
+    'lab/own-cluster/audit lab/own-cluster/patch lab/own-cluster lab/real-cluster lab/software ' +
     'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   scenarios:
     'lab/check.ts lab/checks lab/fault.ts lab/faults lab/machines lab/scenario.ts lab/software lab/stack lab/results/state lab/util ' +

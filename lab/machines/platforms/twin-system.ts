@@ -10,8 +10,8 @@ const added = [
   ...['crmsh', 'pcs', 'python3-packaging'],
   ...['corosync-qdevice', 'corosync-qnetd', 'sbd', 'keepalived'],
   ...['postgresql', 'nginx', 'samba', 'targetcli-fb', 'socat'],
-  // Database drivers for the writers, and wget for the resource agents that monitor web servers.
-  ...['libdbd-mariadb-perl', 'libdbd-pg-perl', 'wget'],
+  // For the resource agents that monitor web servers.
+  'wget',
 ];
 
 const disabledUnits = [

@@ -6,12 +6,13 @@ import { preparationMs, programOn } from '../clients/client-machine.ts';
 import type { OnClient, Usage } from '../clients/usage.ts';
 import { addressOn } from '../clients/watch-names.ts';
 import type { Place } from '../kinds/target.ts';
-import { askHosts, knownArgument, stateLimitMs } from './ask-hosts.ts';
+import { askHosts, stateLimitMs } from './ask-hosts.ts';
 import { complaintAbout, ownHintFor } from './complaints.ts';
 import { withServersFound } from './discover.ts';
 import { cannotWrite, takeFirstLook } from './first-look.ts';
 import { ownTable } from './own-table.ts';
 import { tableCreation } from './table-removal.ts';
+import { writerArguments } from './writer-arguments.ts';
 import { withFarewell, type Database } from './database.ts';
 import { reachOf } from './reach.ts';
 
@@ -77,13 +78,6 @@ async function prepareDatabase(database: Database, site: OnClient, signal: Abort
   await ensure(sql.create);
   await ensure(sql.trial);
   const [only] = endpoints.length === 1 ? endpoints : [];
-  const statements = [
-    queries.atLogin(name),
-    sql.newest,
-    sql.create,
-    `${sql.prepare} ${queries.inCommit}`,
-    sql.commit,
-  ];
   return {
     workload: database.workload,
     endpoints,
@@ -92,7 +86,7 @@ async function prepareDatabase(database: Database, site: OnClient, signal: Abort
     program: {
       program: clientProgram('commit-writer', { skipsMissed: true }),
       path: name,
-      extraArguments: [knownArgument(known), primaryFile, ...statements, sql.acknowledgement, ...logins],
+      extraArguments: writerArguments({ name, queries, sql, logins, known, primaryFile }),
     },
   };
 }

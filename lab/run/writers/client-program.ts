@@ -13,7 +13,6 @@ const databaseToolFiles = ['tool-common.pl', ...databaseFiles, 'database-hosts.p
 export const clientPrograms = {
   'file-writer': ['common.pl', 'file-writer.pl', 'write-loop.pl'],
   'http-writer': ['common.pl', 'http-writer.pl'],
-  'sql-writer': ['common.pl', 'sql-writer.pl', 'write-loop.pl'],
   'connection-probe': ['common.pl', 'http-request.pl', 'connection-probe.pl', 'write-loop.pl'],
   'address-probe': ['common.pl', 'attempts.pl', ...requestFiles, 'address-probe.pl', 'write-loop.pl'],
   'commit-writer': ['common.pl', ...databaseFiles, 'commit-writer.pl', 'write-loop.pl'],

@@ -18,7 +18,9 @@ my ($known, $primary_file, $login_sql, $newest_sql, $create_sql, $prepare_sql, $
 my ($late_ms, $login_limit_ms, $most_logins, $head_start_ms) = (1e3, 30e3, 24, 500);
 my ($first_patience_ms, $most_patience_ms) = (2e3, 10e3);
 my @hosts = map { { command => $_, next_login => 0, unanswered => 0 } } @commands;
-my ($session, @logins, $lacks_table, $favourite, %avoided);
+my ($session, @logins, $favourite, %avoided);
+# If nobody has looked at the servers, nobody has created the table.
+my $lacks_table = !$known;
 my ($turn, $next_login, $favoured_until, $next_row) = (0, 0, 0, $first);
 my ($last_process, $last_commit) = ('', now());
 remember($known);

@@ -11,22 +11,19 @@ import { startWriterProgram, type WriterProgram } from './writer.ts';
  */
 export const allocatedSectors = 4096;
 
-export const startWriter: StartWriter = (lab, client, workload, runStartMs) => {
+export const startWriter: StartWriter = async (lab, client, workload, runStartMs) => {
   const { directory, intervalMs } = workload;
   const path = `${directory}/records-${client}-${hexToken(`records of ${client}`, 4)}`;
-  return startWriterProgram(
-    lab,
-    client,
-    { ...programFor(lab, client, workload), path, intervalMs },
-    runStartMs,
-  );
+  const program = await programFor(lab, client, workload, path);
+  return await startWriterProgram(lab, client, { ...program, path, intervalMs }, runStartMs);
 };
 
-function programFor(
+async function programFor(
   lab: Lab,
   client: string,
   workload: Workload,
-): Pick<WriterProgram, 'program' | 'extraArguments' | 'extraStopMs'> {
+  path: string,
+): Promise<Pick<WriterProgram, 'program' | 'extraArguments' | 'extraStopMs'>> {
   switch (workload.kind) {
     case 'nfs-append':
     case 'smb-append':
@@ -34,10 +31,8 @@ function programFor(
       return { program: clientProgram('file-writer'), extraArguments: [0] };
     case 'block-append':
       return { program: clientProgram('file-writer'), extraArguments: [allocatedSectors] };
-    case 'sql-insert': {
-      const { engine, address, port, timeoutMs } = workload;
-      return { program: clientProgram('sql-writer'), extraArguments: [engine, address, port, timeoutMs] };
-    }
+    case 'sql-commit':
+      return { program: clientProgram('commit-writer'), extraArguments: await workload.argumentsFor(path) };
     case 'connect': {
       const { http, address, port, timeoutMs } = workload;
       return {

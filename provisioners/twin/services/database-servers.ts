@@ -82,7 +82,7 @@ function mariadb({ nodes }: Layout, folder: string, port: number, lazy: readonly
     ...lazy,
   ];
   const account =
-    'FLUSH PRIVILEGES;\\nCREATE DATABASE lab;\\nCREATE USER lab;\\nGRANT ALL ON lab.* TO lab;\\n';
+    'FLUSH PRIVILEGES;\\nCREATE DATABASE lab;\\nCREATE USER lab;\\nGRANT ALL ON lab.* TO lab;\\nGRANT SLAVE MONITOR ON *.* TO lab;\\n';
   return {
     steps: [
       file(nodes, '/etc/mysql/mariadb.conf.d/90-lab.cnf', `[mysqld]\n${options.join('\n')}\n`),

@@ -2,11 +2,12 @@ import type { Resource } from '../../../lab/own-cluster/model/resource.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import type { Client } from '../basics/client.ts';
 import type { Layout } from '../layout/layout.ts';
+import { databaseClientSetup } from './database-clients.ts';
 import { prepareDatabase } from './database-servers.ts';
 import { iscsiClientSetup, prepareIscsi } from './iscsi.ts';
 import type { KnownService } from '../basics/known-service.ts';
 import { nfsClientSetup, prepareNfs } from './nfs.ts';
-import { databaseClientSetup, webClientSetup } from './request-clients.ts';
+import { webClientSetup } from './request-clients.ts';
 import { sambaClientSetup } from './samba.ts';
 import type { ClientSetup, Preparation } from './service.ts';
 

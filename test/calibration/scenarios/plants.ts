@@ -121,7 +121,8 @@ export async function plantsOn(stage: Stage) {
         await on(
           [server],
           'damage a record',
-          `mariadb -e "UPDATE lab.records SET record = INSERT(record, 61, 1, '#') WHERE record LIKE '${header}%'"`,
+          `table=$(mariadb -NB -e "SHOW TABLES FROM lab LIKE 'records_sv01%'")`,
+          `mariadb -e "UPDATE lab.$table SET record = INSERT(record, 61, 1, '#') WHERE record LIKE '${header}%'"`,
         );
     },
 

@@ -20,7 +20,7 @@ const lost = (stack: Stack) =>
 const expected: Record<Example, { servers: string; writer: string; port: number; phases: string }> = {
   'heartbeat-mariadb': {
     servers: 'left right',
-    writer: 'sql-insert',
+    writer: 'sql-commit',
     port: 3306,
     phases: 'detect fence promote mount database other-resources address reconnect',
   },
@@ -38,7 +38,7 @@ const expected: Record<Example, { servers: string; writer: string; port: number;
   },
   'pacemaker-postgres': {
     servers: 'db-1 db-2',
-    writer: 'sql-insert',
+    writer: 'sql-commit',
     port: 5433,
     phases: 'detect fence decide promote mount database address reconnect',
   },
