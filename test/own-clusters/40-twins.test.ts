@@ -53,7 +53,7 @@ describe('hard-halt on twins [long]', () => {
 
   it('has the versions that the audit names', async () => {
     const { stdout } = await onSouth(
-      'cat /etc/os-release /proc/drbd; dpkg-query -W pacemaker corosync heartbeat keepalived resource-agents nfs-common',
+      'cat /etc/os-release /proc/drbd; dpkg-query -W drbd-utils pacemaker corosync heartbeat keepalived resource-agents nfs-common',
     );
     for (const version of Object.values(systems['debian-12'].versions)) expect(stdout).to.include(version);
   });
