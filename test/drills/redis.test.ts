@@ -1,4 +1,6 @@
 import { expect } from 'chai';
+import { rights } from '../../lab/real-cluster/kinds/redis.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { redisNeeds } from '../needs.ts';
 import { changesOf, drill, leftoversOf, problemsOf, refusal } from './drill.ts';
 import { inNetwork, ipv4Of, type Network } from './network.ts';
@@ -56,6 +58,24 @@ describe('a drill of Redis', () => {
         { host: ipv4Of(2), before: 'read-only', after: 'primary' },
       ]);
       expect(await network.sh(labKeysOn(2))).to.equal('');
+    }));
+
+  it('loses writes in a failover that Sentinel makes without a pause, as a user with the stated rights [long]', () =>
+    inNetwork(3, redisNeeds, async (network) => {
+      await startPair(network);
+      await startSentinels(network);
+      const rules = ['on', `>${password}`, ...rights.split(' ')].map(shellQuote).join(' ');
+      for (const n of [1, 2]) await network.sh(redisOn(n, `acl setuser app ${rules}`));
+      const url = `${sentinels.replace('//', '//app@')}/3`;
+      const { record, text } = await drill(network, [url], async () => {
+        expect(await network.sh(redisOn(1, '-n 3 dbsize'))).to.equal('1');
+        await network.sh(sentinelOn(3, 'sentinel failover shop'));
+        await network.until(`${redisOn(1, 'role')} | grep -q slave`);
+        await network.until(`${redisOn(2, 'client list')} | grep -q user=app`);
+      });
+      expect(problemsOf(record), text).to.deep.equal({ 'no-acknowledged-write-lost': 'fail' });
+      expect(await network.sh(redisOn(2, 'acl log'))).to.equal('');
+      expect(await network.sh(redisOn(2, '-n 3 dbsize'))).to.equal('0');
     }));
 
   it('fails if two primaries are left, and drops its key on neither', () =>

@@ -115,7 +115,8 @@ function loginTo({ host, port }: Endpoint, { user, number }: Account, ...ofSenti
   return `LC_ALL=C exec ${perlCommand(program, passwordFile, user, number, host, port, ...ofSentinel)}`;
 }
 
-const rights = '~lab_measure_* +info +select +zadd +zcard +zrange +zrevrangebyscore +unlink';
+export const rights =
+  '~lab_measure_* +info +client|info +select +zadd +zcard +zrange +zrevrangebyscore +unlink';
 
 const stateQueries: StateQueries = {
   state: 'state;',
