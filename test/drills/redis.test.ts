@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { rights } from '../../lab/real-cluster/kinds/redis.ts';
+import { parseRedis, rights } from '../../lab/real-cluster/kinds/redis.ts';
+import { partsOf } from '../../lab/real-cluster/kinds/url.ts';
 import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { redisNeeds } from '../needs.ts';
 import { changesOf, drill, leftoversOf, problemsOf, refusal } from './drill.ts';
@@ -121,14 +122,29 @@ describe('a drill of Redis', () => {
       expect(await network.sh(redisOn(1, 'info commandstats'))).to.not.contain('zadd');
     }));
 
+  it('does not follow Sentinel to a server that it did not know at the start [long]', () =>
+    inNetwork(3, redisNeeds, async (network) => {
+      await startPair(network);
+      await startSentinels(network);
+      const { discover } = parseRedis(partsOf(sentinels) ?? expect.fail());
+      const stateKnowing = (n: number) => {
+        const [login] = discover?.databaseAt([{ host: ipv4Of(n), port: 6379 }]).logins('perl') ?? [];
+        return network.sh(`echo 'state;' | (${login}) 2>&1 || true`);
+      };
+      expect(await stateKnowing(1)).to.match(/^lab-server /);
+      expect(await stateKnowing(2)).to.match(/^ERROR ENEWSERVER: /);
+    }));
+
   it('says why it does not begin', () =>
     inNetwork(3, redisNeeds, async (network) => {
       await startPair(network, 'replica-read-only no');
       await startSentinels(network);
       await network.sh(redisOn(1, `acl setuser reader on '>${password}' '~*' +@read +info`));
+      await startRedis(network, 3, 'cluster-enabled yes');
       const reasons = {
         [`redis://${ipv4Of(2)}`]: 'the server accepts writes, but replicates from another one',
         [`redis://reader@${ipv4Of(1)}`]: 'allow the user ~lab_measure_* +info',
+        [`redis://${ipv4Of(3)}`]: 'lab measures neither Redis Cluster nor TLS',
         [`redis+sentinel://${ipv4Of(1)}/other`]: 'knows no primary other',
         [`redis+sentinel://${ipv4Of(1)}:9/shop`]: 'Connection refused',
       };
