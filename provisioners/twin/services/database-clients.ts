@@ -40,8 +40,11 @@ function mariadbAt(address: string, port: number): Engine {
     databaseWith: (seconds) =>
       parseMysql(urlParts(`mysql://lab@${address}:${port}/lab?connect-timeout=${seconds}`)),
     query: (sql) => `mariadb -h ${address} -P ${port} -u lab -NB -e "${sql}" lab`,
-    dump: (folder, before, select) =>
-      `echo "${[...before, select].join('\n')} INTO OUTFILE '$out';" | mariadbd --bootstrap --user=mysql --datadir=${folder} --secure-file-priv= --innodb-use-native-aio=0`,
+    dump: (folder, before, select) => {
+      const sql = `${[...before, select].join('\n')} INTO OUTFILE '$out';`;
+      const options = `--user=mysql --datadir=${folder} --secure-file-priv= --innodb-use-native-aio=0`;
+      return `echo "${sql}" | mariadbd --bootstrap ${options}`;
+    },
   };
 }
 
@@ -57,8 +60,12 @@ export function postgresAt(address: string, port: number, programs: string): Eng
         ),
       ),
     query: (sql) => `${programs}/psql -h ${address} -p ${port} -U postgres -Atq -c "${sql}"`,
-    dump: (folder, before, select) =>
-      `rm -f ${folder}/postmaster.pid; echo "${before.join(' ')} COPY (${select}) TO '$out'" | setpriv --reuid=postgres --regid=postgres --init-groups ${programs}/postgres --single -D ${folder} postgres`,
+    dump: (folder, before, select) => {
+      const sql = `${before.join(' ')} COPY (${select}) TO '$out'`;
+      const asPostgres = 'setpriv --reuid=postgres --regid=postgres --init-groups';
+      const server = `${asPostgres} ${programs}/postgres --single -D ${folder} postgres`;
+      return `rm -f ${folder}/postmaster.pid; echo "${sql}" | ${server}`;
+    },
   };
 }
 
